@@ -74,7 +74,7 @@ class AuditCommandTest {
                 "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n",
                 folder.resolve("server.yaml"))));
         RedisListener listener = router.clusters().get(0).listener();
-        admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test")));
+        admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test"), false));
         client = open(new TestClient(listener.address().getPort()));
     }
 

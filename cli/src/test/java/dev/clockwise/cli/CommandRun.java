@@ -3,6 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -64,7 +65,16 @@ record CommandRun(int code, byte[] out, String err) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         int code = Clockwise.run(
-                new Terminal(in, new Output(out), error, false, true, true, 100, () -> 0, (time, task) -> () -> {}),
+                new Terminal(
+                        new StandardInput(in),
+                        new Output(out),
+                        error,
+                        false,
+                        true,
+                        true,
+                        100,
+                        () -> 0,
+                        (time, task) -> () -> {}),
                 arguments);
         return new CommandRun(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
     }
@@ -107,7 +117,15 @@ record CommandRun(int code, byte[] out, String err) {
     private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean person, int columns) {
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         return new Terminal(
-                in, new Output(out), error, person, person, person, columns, () -> 0, (nanoseconds, task) -> () -> {});
+                new StandardInput(in),
+                new Output(out),
+                error,
+                person,
+                person,
+                person,
+                columns,
+                () -> 0,
+                (nanoseconds, task) -> () -> {});
     }
 
     String text() {

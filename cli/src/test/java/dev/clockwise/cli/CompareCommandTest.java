@@ -13,6 +13,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -409,7 +410,7 @@ class CompareCommandTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         long[] now = {0};
         Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
+                new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 false,

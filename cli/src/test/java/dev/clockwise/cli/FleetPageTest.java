@@ -82,7 +82,8 @@ class FleetPageTest extends InBrowser {
         Server server = closed(Server.start(ServerDocument.read(file)));
         url = closed(Admin.start(
                         AdminOptions.loopback(0),
-                        Served.by(List.of(server.clusters().get(0).listener()), "1")))
+                        Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                        false))
                 .pageUrl();
         return server.clusters().get(0).listener().address().getPort();
     }

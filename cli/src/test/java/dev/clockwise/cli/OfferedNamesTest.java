@@ -169,7 +169,7 @@ class OfferedNamesTest {
                 .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown());
         try (TopologySource source = TopologySource.open(file);
                 RedisListener listener = RedisListener.start(source, options);
-                Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"));
+                Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"), false);
                 TestClient client = new TestClient(listener.address().getPort())) {
             client.ask("SET k v");
             for (int i = 0; i < 500; i++) { // at least three samples, so that /hot lists the key

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -125,7 +126,15 @@ class OwnerCommandTest {
         };
         PrintStream error = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                endless, new Output(sink), error, false, false, false, 100, () -> 0, (nanoseconds, task) -> () -> {});
+                new StandardInput(endless),
+                new Output(sink),
+                error,
+                false,
+                false,
+                false,
+                100,
+                () -> 0,
+                (nanoseconds, task) -> () -> {});
         assertThat(Clockwise.run(terminal, "owner", "--nodes", "a,b,c")).isZero();
         assertThat(lines[0]).isBetween(given[0], given[0] + 1).isGreaterThanOrEqualTo(total / 16);
         assertThat(largest[0]).isLessThanOrEqualTo(1 << 18);
@@ -247,7 +256,15 @@ class OwnerCommandTest {
         SlowKeys keys = new SlowKeys(out);
         PrintStream error = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                keys, new Output(out), error, false, false, false, 100, () -> 0, (nanoseconds, task) -> () -> {});
+                new StandardInput(keys),
+                new Output(out),
+                error,
+                false,
+                false,
+                false,
+                100,
+                () -> 0,
+                (nanoseconds, task) -> () -> {});
         assertThat(Clockwise.run(terminal, "owner", "--nodes", "n", form)).isZero();
         return keys.seen;
     }

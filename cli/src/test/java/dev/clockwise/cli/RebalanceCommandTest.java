@@ -83,7 +83,7 @@ class RebalanceCommandTest {
                                 1,
                                 FleetOptions.of(NodeOptions.of("test")))
                         .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
-        Admin admin = own(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1")));
+        Admin admin = own(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"), false));
         port = listener.address().getPort();
         options = " -t " + file + " --admin " + admin.url() + " --seconds 2";
     }

@@ -84,7 +84,7 @@ final class ServedPage implements AutoCloseable {
         AdminOptions options = new AdminOptions(admin.address(), token, null);
         admin.close();
         meanwhile.run();
-        admin = Admin.start(options, served());
+        admin = Admin.start(options, served(), false);
     }
 
     LocalRedis server(int number) {

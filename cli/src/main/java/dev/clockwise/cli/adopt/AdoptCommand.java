@@ -2,7 +2,6 @@ package dev.clockwise.cli.adopt;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
@@ -16,10 +15,8 @@ import dev.clockwise.difference.Difference;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -67,12 +64,7 @@ public final class AdoptCommand implements Callable<Integer> {
     public Integer call() {
         NamedTopology named = NamedTopology.read(document);
         Topology adopted = Phase.of(terminal, "adopting", () -> Adoption.of(named.topology()));
-        AdoptReport report = new AdoptReport(
-                adopted.rule().type(),
-                adopted.nodes().stream().mapToLong(node -> node.points().size()).sum(),
-                TopologyDocument.pointField(adopted.rule()).orElse("points"),
-                adopted.epoch(),
-                prove(named.topology(), adopted));
+        String proof = "every key keeps its node (" + prove(named.topology(), adopted) + ")";
         Revision next = named.revision().then(adopted).withTopology(adopted);
         if (!next.replicationFits()) {
             throw new Fault(
@@ -81,25 +73,17 @@ public final class AdoptCommand implements Callable<Integer> {
         }
         if (out == null) {
             terminal.out().print(TopologyDocument.write(next, DocumentFormat.YAML));
-            terminal.report(AdoptText.proof(report));
+            terminal.report(proof);
             return Exit.FINE;
         }
-        Map<String, @Nullable Path> asked = new LinkedHashMap<>();
-        asked.put("--out", out);
-        try (OutputFiles files = new OutputFiles(document.files(), asked, List.of("--out"))) {
-            FileTarget target = files.of("--out");
-            if (target != null) {
-                target.write(TopologyDocument.write(next, OutputFiles.formatOf(out)));
-            }
-            files.commit();
-        }
-        terminal.line(AdoptText.proof(report));
-        terminal.line(AdoptText.written(report, out));
+        OutputFiles.writeTopology(document.files(), "--out", out, next);
+        terminal.line(proof);
+        terminal.line("written to " + out + ": " + describe(adopted));
         return Exit.FINE;
     }
 
-    /** Proves that no key moves. Returns how many keys were compared, or 0 for an exact proof. */
-    private int prove(Topology before, Topology after) {
+    /** Proves that no key moves. Returns the method of the proof. */
+    private String prove(Topology before, Topology after) {
         Placement left = TopologyOptions.place(terminal, before);
         Placement right = TopologyOptions.place(terminal, after);
         Optional<Boolean> exact = Difference.isExact(left, right)
@@ -111,6 +95,14 @@ public final class AdoptCommand implements Callable<Integer> {
         if (!same) {
             throw new IllegalStateException("what was adopted from " + before + " has other owners");
         }
-        return exact.isPresent() ? 0 : KEYS;
+        return exact.isPresent() ? "exact" : Wording.plural(KEYS, "key") + " counted";
+    }
+
+    private static String describe(Topology adopted) {
+        long points =
+                adopted.nodes().stream().mapToLong(node -> node.points().size()).sum();
+        String field = TopologyDocument.pointField(adopted.rule()).orElse("points");
+        return adopted.rule().type() + (points == 0 ? "" : " of " + Wording.count(points) + " " + field) + ", epoch "
+                + adopted.epoch();
     }
 }

@@ -17,7 +17,7 @@ final class CheckJson {
     }
 
     void write() {
-        Topology topology = report.topology();
+        Topology topology = report.input().topology();
         json.object(
                 "topology",
                 () -> json.text("name", report.name())
@@ -28,10 +28,10 @@ final class CheckJson {
                         .text(
                                 "placementFingerprint",
                                 topology.placementFingerprint().toString()));
-        json.object("balance", () -> json.balance(report.balance()));
+        json.object("balance", () -> json.balance(report.input().balance()));
         json.objects("findings", report.findings(), this::finding).number("count", report.count());
-        json.objectOrNull("keys", report.keys(), this::keys);
-        json.objectOrNull("load", report.load(), this::load);
+        json.objectOrNull("keys", report.input().keys(), this::keys);
+        json.objectOrNull("load", report.input().load(), this::load);
         json.array("hints", report.hints(), json::text);
         json.objects(
                 "zoneLoss",

@@ -26,7 +26,7 @@ final class CheckText {
     }
 
     void print() {
-        Topology topology = report.topology();
+        Topology topology = report.input().topology();
         // A cluster's replicas are not in its topology.
         String copies =
                 ClusterAddress.isName(report.name()) ? "" : ", " + Wording.copies(topology.replicas()) + " of each key";
@@ -38,11 +38,11 @@ final class CheckText {
         if (!report.zones().isEmpty()) {
             zones();
         }
-        KeyReport keys = report.keys();
+        KeyReport keys = report.input().keys();
         if (keys != null) {
             keys(keys);
         }
-        LoadReport load = report.load();
+        LoadReport load = report.input().load();
         if (load != null) {
             load(load);
         }

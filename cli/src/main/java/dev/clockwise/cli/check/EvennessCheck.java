@@ -22,13 +22,13 @@ final class EvennessCheck implements Check {
                 && ring.label().isNumbered()) {
             name = FindingName.TOO_FEW_POINTS;
             PointSearch best = PointSearch.of(input.topology(), ring, now, input.wanted());
-            String tried = " (max/mean " + Wording.ratio(best.maxOverMean().toDouble()) + ", tried)";
+            String tried = " (max/mean " + Wording.ratio(best.maxOverMean()) + ", tried)";
             remedy = best.keeps(input.wanted())
                     ? "set points: " + best.points() + tried + ", or " + remedy
                     : "even " + Wording.count(best.points()) + " points are too few" + tried + ": " + remedy;
         }
         Balance.NodeShare fullest = input.fullest();
-        String found = "max/mean " + Wording.ratio(now.toDouble()) + " ("
+        String found = "max/mean " + Wording.ratio(now) + " ("
                 + input.balance().method() + "): node "
                 + fullest.node().quotedId() + " has " + Wording.percent(fullest.share()) + ", but its weight asks for "
                 + Wording.percent(fullest.ideal());

@@ -47,12 +47,12 @@ final class KeyCheck implements Check {
                     FindingName.HOT_KEY,
                     (oneKey ? "one key takes " : "the keys of one hash tag take ")
                             + Wording.percent(keys.part(heaviest.least())) + " of accesses, "
-                            + Wording.ratio(ofNode.toDouble())
+                            + Wording.ratio(ofNode)
                             + " of what " + (oneKey ? "its" : "their") + " node "
                             + heaviest.node().quotedId() + " should take in all ("
                             + Wording.percent(keys.idealOf(heaviest)) + ")",
                     ofNode.toDouble(),
-                    Wording.ratio(limit.toDouble()) + " of it, what max/mean "
+                    Wording.ratio(limit) + " of it, what max/mean "
                             + input.maxBalance().toPlainString() + " leaves (--balance)",
                     hotRemedy(oneKey, input.topology().replicas()) + "; weights and points do not help"));
         }
@@ -72,8 +72,8 @@ final class KeyCheck implements Check {
             findings.add(new Finding(
                     FindingName.SKEWED_KEYS,
                     "the accesses have max/mean "
-                            + Wording.ratio(keys.counted().maxOverMean().toDouble()) + ", the shares only "
-                            + Wording.ratio(input.balance().maxOverMean().toDouble()),
+                            + Wording.ratio(keys.counted().maxOverMean()) + ", the shares only "
+                            + Wording.ratio(input.balance().maxOverMean()),
                     keys.counted().maxOverMean().toDouble(),
                     input.balanceLimit(),
                     chance

@@ -128,11 +128,10 @@ record KeyReport(
 
     /** The cause with its figures, in one line. */
     String verdict() {
-        String figures =
-                "Accesses have max/mean " + Wording.ratio(counted.maxOverMean().toDouble()) + "; the ring alone gives "
-                        + Wording.ratio(ring.maxOverMean().toDouble()) + ", chance alone at most "
-                        + Wording.ratio(chance()) + ", both at most "
-                        + Wording.ratio(ringAndChance());
+        String figures = "Accesses have max/mean " + Wording.ratio(counted.maxOverMean()) + "; the ring alone gives "
+                + Wording.ratio(ring.maxOverMean()) + ", chance alone at most "
+                + Wording.ratio(chance()) + ", both at most "
+                + Wording.ratio(ringAndChance());
         String filled = filled();
         return cause() + (filled.isEmpty() ? "" : ": " + filled) + ". " + figures;
     }
@@ -142,7 +141,7 @@ record KeyReport(
         return heaviestPart == null || !isNodeFilled()
                 ? ""
                 : (isOneKey() ? "one key alone takes " : "one hash tag alone takes ")
-                        + Wording.ratio(ofItsNode(heaviestPart).toDouble()) + " of what its node should take in all";
+                        + Wording.ratio(ofItsNode(heaviestPart)) + " of what its node should take in all";
     }
 
     /**

@@ -32,9 +32,7 @@ final class NodeValues {
     }
 
     private static Node requireActive(String option, String id, Topology topology) {
-        Node node = TopologyOptions.findNode(topology, id)
-                .orElseThrow(() -> new Fault(
-                        option + " names node \"" + id + "\", which is not in the topology: name one that is"));
+        Node node = TopologyOptions.requireNode(topology, option, id);
         if (!node.isActive()) {
             throw new Fault(option + " names node \"" + id + "\", which is drained (weight 0): leave it out");
         }

@@ -37,7 +37,7 @@ final class SizeCheck implements Check {
         return new Finding(
                 equalWeights ? FindingName.EQUAL_WEIGHTS : FindingName.WEIGHTS_UNLIKE_SIZES,
                 (equalWeights ? "weights are equal, sizes are not: " : "weights do not follow sizes: ") + "node "
-                        + worst.quotedId() + " gets " + Wording.ratio(most.toDouble())
+                        + worst.quotedId() + " gets " + Wording.ratio(most)
                         + " times what its size asks for",
                 most.toDouble(),
                 equalWeights

@@ -118,9 +118,7 @@ public final class CompareCommand extends ReportCommand {
     }
 
     private static String leaver(Topology before, String id) {
-        Node node = before.node(id)
-                .orElseThrow(() -> new Fault(
-                        "--remove names node \"" + id + "\", which is not in the topology: name one that is"));
+        Node node = before.node(id).orElseThrow(() -> TopologyOptions.unknownNode("--remove", id));
         if (!node.isActive()) {
             throw new Fault("--remove names node \"" + id
                     + "\", which is drained and owns nothing: name one of positive weight");

@@ -86,16 +86,10 @@ final class CompareText {
     private void evenness(Panels<Row> panels) {
         panels.panel()
                 .column(">MAX/MEAN", row -> maxOverMean(row))
-                .column(
-                        ">MIN/MEAN",
-                        row -> Wording.ratio(row.balance().minOverMean().toDouble()));
+                .column(">MIN/MEAN", row -> Wording.ratio(row.balance().minOverMean()));
         if (report.keys() != null) {
-            panels.column(
-                            ">KEYS MAX",
-                            counted(c -> Wording.ratio(c.balance().maxOverMean().toDouble())))
-                    .column(
-                            ">MIN",
-                            counted(c -> Wording.ratio(c.balance().minOverMean().toDouble())));
+            panels.column(">KEYS MAX", counted(c -> Wording.ratio(c.balance().maxOverMean())))
+                    .column(">MIN", counted(c -> Wording.ratio(c.balance().minOverMean())));
         }
         if (hasLeaves()) {
             panels.column(">AFTER A LOSS", row -> afterLoss(row.losses()));
@@ -116,7 +110,7 @@ final class CompareText {
             return NONE;
         }
         String mark = losses.method() == Method.EXACT ? "" : "~";
-        return mark + Wording.ratio(losses.leastEven().maxOverMean().toDouble()) + part(losses);
+        return mark + Wording.ratio(losses.leastEven().maxOverMean()) + part(losses);
     }
 
     /** Marks figures for which not every node was tried. */

@@ -148,7 +148,7 @@ public final class DiffCommand extends ReportCommand {
                 recorded.matched(),
                 placement.keyHash().space(),
                 null,
-                List.of(DiffReport.KeyCount.of("", counted)),
+                List.of(new DiffReport.KeyCount("", counted)),
                 diagnosis);
     }
 
@@ -187,12 +187,12 @@ public final class DiffCommand extends ReportCommand {
 
         /** Ends the keys of one kind. */
         void end(String words) {
-            counted.add(DiffReport.KeyCount.of(words, current));
+            counted.add(new DiffReport.KeyCount(words, current));
             current = new KeyDifference(left, right::owner);
         }
 
         boolean isAlike() {
-            return counted.stream().allMatch(each -> each.different() == 0);
+            return counted.stream().allMatch(each -> each.counter().different() == 0);
         }
     }
 }

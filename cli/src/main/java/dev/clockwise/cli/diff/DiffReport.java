@@ -54,30 +54,23 @@ record DiffReport(
      * One set of keys that was counted.
      *
      * @param words which keys; empty for those that the user gave
-     * @param keys how many there are
-     * @param different how many of them differ
-     * @param first the first that differs
+     * @param counter how many there are, and which of them differ
      */
-    record KeyCount(String words, long keys, long different, Optional<FirstKey> first) {
-
-        static KeyCount of(String words, KeyDifference counter) {
-            return new KeyCount(words, counter.keys(), counter.different(), counter.first());
-        }
-    }
+    record KeyCount(String words, KeyDifference counter) {}
 
     boolean isAlike() {
         return diagnosis == null;
     }
 
     long countedKeys() {
-        return keys.stream().mapToLong(KeyCount::keys).sum();
+        return keys.stream().mapToLong(count -> count.counter().keys()).sum();
     }
 
     long differentKeys() {
-        return keys.stream().mapToLong(KeyCount::different).sum();
+        return keys.stream().mapToLong(count -> count.counter().different()).sum();
     }
 
     Optional<FirstKey> firstKey() {
-        return keys.stream().flatMap(count -> count.first().stream()).findFirst();
+        return keys.stream().flatMap(count -> count.counter().first().stream()).findFirst();
     }
 }

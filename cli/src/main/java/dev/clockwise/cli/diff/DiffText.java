@@ -112,9 +112,11 @@ final class DiffText {
     private String keys(boolean alike) {
         List<DiffReport.KeyCount> kinds = diff.keys();
         return kinds.stream()
-                .filter(counted -> alike || counted.equals(kinds.get(0)) || counted.different() > 0)
-                .map(counted -> (alike ? "" : Wording.count(counted.different()) + " of ")
-                        + Wording.plural(counted.keys(), "key")
+                .filter(counted -> alike
+                        || counted.equals(kinds.get(0))
+                        || counted.counter().different() > 0)
+                .map(counted -> (alike ? "" : Wording.count(counted.counter().different()) + " of ")
+                        + Wording.plural(counted.counter().keys(), "key")
                         + (counted.words().isEmpty() ? "" : ", " + counted.words()))
                 .collect(Collectors.joining("; "));
     }

@@ -69,13 +69,12 @@ public final class FileTarget implements AutoCloseable {
 
     /** Writes text in UTF-8. */
     public void write(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        write(bytes, 0, bytes.length);
+        write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    public void write(byte[] bytes, int offset, int length) {
+    public void write(byte[] bytes) {
         try {
-            out.write(bytes, offset, length);
+            out.write(bytes);
         } catch (IOException e) {
             throw failed(e);
         }

@@ -2,6 +2,8 @@ package dev.clockwise.cli.files;
 
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The files that a command writes: all of them, or none where anything is wrong. Not thread-safe. */
@@ -44,6 +47,14 @@ public final class OutputFiles implements AutoCloseable {
         } catch (Fault e) {
             close();
             throw e;
+        }
+    }
+
+    /** Writes a topology to the file that an option names, unless that is one of the inputs. */
+    public static void writeTopology(List<Path> inputs, String option, Path file, Revision revision) {
+        try (OutputFiles files = new OutputFiles(inputs, Map.of(option, file), List.of(option))) {
+            Objects.requireNonNull(files.of(option)).write(TopologyDocument.write(revision, formatOf(file)));
+            files.commit();
         }
     }
 

@@ -9,9 +9,6 @@ import org.slf4j.Logger;
 /** How logging begins: nothing is logged, no file of settings is looked for. Found by Logback as a service. */
 public final class QuietLogback extends ContextAwareBase implements Configurator {
 
-    /** For Logback. */
-    public QuietLogback() {}
-
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);

@@ -6,6 +6,7 @@ import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.mover.cluster.SlotGoal;
 import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.server.RouterSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,10 +30,7 @@ record ClusterRecord(SlotGoal goal, boolean done) {
 
     /** The file for a cluster, which is told by the hosts in its name. */
     static Path file(TopologyName cluster) {
-        String chosen = System.getenv().getOrDefault("CLOCKWISE_STATE", "");
-        Path folder = chosen.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".local", "state", "clockwise")
-                : Path.of(chosen);
+        Path folder = RouterSources.stateFolder();
         List<String> hosts = ClusterAddress.parse(cluster.withSecrets()).seeds().stream()
                 .sorted()
                 .toList();

@@ -158,7 +158,7 @@ public final class MoveCommand implements Callable<Integer> {
             }
             Revision present = source.current();
             requireVersionsLeft(present);
-            requireFit(present);
+            SyncState.requireFit(present);
             Optional<LastMove> unfinished =
                     goal.namesDocuments() ? Optional.empty() : Rerun.unfinished(source, options);
             if (unfinished.isPresent()) {
@@ -200,12 +200,6 @@ public final class MoveCommand implements Callable<Integer> {
         return goal.setsReplicas()
                 ? Preflight.ofReplication(source, present, after, allKeys, trust::addTo)
                 : Preflight.of(source, present, after, allKeys, trust::addTo);
-    }
-
-    private static void requireFit(Revision present) {
-        if (!present.replicationFits()) {
-            throw new Fault(SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY + "; nothing was changed");
-        }
     }
 
     /** The same command has switched already. To plan it again could undo that, so only its cleanup runs. */

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Placement;
+import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -24,6 +25,13 @@ public final class SyncState {
     public static final String MISFIT_REMEDY = "undo the edit, and make the change with clockwise move";
 
     private SyncState() {}
+
+    /** Refuses to change a topology whose replication section does not fit it. */
+    public static void requireFit(Revision revision) {
+        if (!revision.replicationFits()) {
+            throw new Fault(MISFIT + ": " + MISFIT_REMEDY + "; nothing was changed");
+        }
+    }
 
     /** One sentence: on how many nodes a key is stored, and how many nodes are in sync. */
     public static String summary(Revision revision) {

@@ -302,6 +302,16 @@ public final class TopologyOptions {
         return addressed.size() == 1 ? Optional.of(addressed.get(0)) : Optional.empty();
     }
 
+    /** Returns the node that an option names, as {@link #findNode} finds it. */
+    public static Node requireNode(Topology topology, String option, String id) {
+        return findNode(topology, id).orElseThrow(() -> unknownNode(option, id));
+    }
+
+    /** Returns the error for an option that names an unknown node. */
+    public static Fault unknownNode(String option, String id) {
+        return new Fault(option + " names node \"" + id + "\", which is not in the topology: name one that is");
+    }
+
     private static boolean isAddress(String address, String name) {
         return address.equals(name) || address.endsWith("://" + name);
     }

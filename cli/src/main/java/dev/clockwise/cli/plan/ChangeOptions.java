@@ -147,7 +147,7 @@ public final class ChangeOptions {
             }
         }
         for (String id : leavers) {
-            next = next.minus(known(next, "--remove", id).id());
+            next = next.minus(TopologyOptions.requireNode(next, "--remove", id).id());
         }
         for (Node joiner : joiners) {
             if (next.node(joiner.id()).isPresent()) {
@@ -171,7 +171,7 @@ public final class ChangeOptions {
         requireOnce(option, settings.stream().map(Setting::id));
         Topology next = topology;
         for (Setting setting : settings) {
-            next = next.with(change.apply(known(next, option, setting.id()), setting.value()));
+            next = next.with(change.apply(TopologyOptions.requireNode(next, option, setting.id()), setting.value()));
         }
         return next;
     }
@@ -200,12 +200,6 @@ public final class ChangeOptions {
                             + " bytes: give a shorter one",
                     e);
         }
-    }
-
-    private static Node known(Topology topology, String option, String id) {
-        return TopologyOptions.findNode(topology, id)
-                .orElseThrow(() -> new Fault(
-                        option + " names node \"" + id + "\", which is not in the topology: name one that is"));
     }
 
     private static Node inZone(Node node, String zone) {

@@ -12,7 +12,6 @@ import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.text.Wording;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -124,8 +123,7 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
                         batch.block(), key + " (" + Wording.id(from[moving]) + " → " + Wording.id(to[moving]) + ")"));
             }
             if (target != null) {
-                byte[] key = fields.key(bytes, offset, length);
-                target.write(key, 0, key.length);
+                target.write(fields.key(bytes, offset, length));
                 target.write("\t" + field(from[moving]) + "\t" + field(to[moving]) + "\n");
             }
         }
@@ -160,7 +158,6 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
     }
 
     private static long count(Flow counted) {
-        BigInteger keys = counted.share().numerator();
-        return keys.longValueExact();
+        return counted.share().numerator().longValueExact();
     }
 }

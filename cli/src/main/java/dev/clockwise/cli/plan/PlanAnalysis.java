@@ -6,7 +6,6 @@ import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
-import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
@@ -33,8 +32,8 @@ final class PlanAnalysis {
 
     PlanReport report(NamedTopology before, NamedTopology after, CopyChange.Counts copies, OldValues oldValues) {
         return new PlanReport(
-                side(before, movement.before()),
-                side(after, movement.after()),
+                new Side(before.name(), before.topology(), Balance.of(movement.before())),
+                new Side(after.name(), after.topology(), Balance.of(movement.after())),
                 changes,
                 movement.method(),
                 new Amount(movement.moved(), counts == null ? null : counts.moved()),
@@ -51,20 +50,6 @@ final class PlanAnalysis {
                 counts == null ? List.of() : counts.examples(),
                 oldValues,
                 warning());
-    }
-
-    private static Side side(NamedTopology named, Placement placement) {
-        Topology topology = named.topology();
-        Balance balance = Balance.of(placement);
-        return new Side(
-                named.name(),
-                topology.epoch(),
-                topology.nodes().size(),
-                topology.rule().type(),
-                balance.maxOverMean(),
-                balance.minOverMean(),
-                topology.placementFingerprint().toString(),
-                topology.documentFingerprint().toString());
     }
 
     private List<CountedFlow> flows() {

@@ -61,13 +61,12 @@ final class PlanJson {
         json.object(
                 name,
                 () -> json.text("name", side.name())
-                        .number("epoch", side.epoch())
-                        .number("nodes", side.nodes())
-                        .text("rule", side.rule())
-                        .number("maxOverMean", side.maxOverMean().toDouble())
-                        .number("minOverMean", side.minOverMean().toDouble())
-                        .text("placementFingerprint", side.placementFingerprint())
-                        .text("documentFingerprint", side.documentFingerprint()));
+                        .number("epoch", side.topology().epoch())
+                        .number("nodes", side.topology().nodes().size())
+                        .text("rule", side.topology().rule().type())
+                        .number("maxOverMean", side.balance().maxOverMean().toDouble())
+                        .number("minOverMean", side.balance().minOverMean().toDouble())
+                        .fingerprints(side.topology()));
     }
 
     private Json amount(Amount amount) {

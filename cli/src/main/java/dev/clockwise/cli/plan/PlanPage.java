@@ -107,10 +107,10 @@ final class PlanPage {
     private static List<String> side(Side side) {
         return List.of(
                 side.name(),
-                Long.toString(side.epoch()),
-                Wording.count(side.nodes()),
-                side.rule(),
-                Wording.ratio(side.maxOverMean()),
-                Wording.ratio(side.minOverMean()));
+                Long.toString(side.topology().epoch()),
+                Wording.count(side.topology().nodes().size()),
+                side.topology().rule().type(),
+                Wording.ratio(side.balance().maxOverMean()),
+                Wording.ratio(side.balance().minOverMean()));
     }
 }

@@ -1,8 +1,10 @@
 package dev.clockwise.cli.plan;
 
+import dev.clockwise.Balance;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.Topology;
 import dev.clockwise.inspect.OldValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,15 +47,7 @@ record PlanReport(
     }
 
     /** The topology before or after the change. */
-    record Side(
-            String name,
-            long epoch,
-            int nodes,
-            String rule,
-            Share maxOverMean,
-            Share minOverMean,
-            String placementFingerprint,
-            String documentFingerprint) {}
+    record Side(String name, Topology topology, Balance balance) {}
 
     /**
      * What differs between the two topologies, besides the epoch.

@@ -60,7 +60,8 @@ final class PlanText {
     }
 
     private static String details(Side side) {
-        return " (epoch " + side.epoch() + ", " + Wording.plural(side.nodes(), "node") + ")";
+        return " (epoch " + side.topology().epoch() + ", "
+                + Wording.plural(side.topology().nodes().size(), "node") + ")";
     }
 
     private void amount() {
@@ -97,8 +98,10 @@ final class PlanText {
     }
 
     private void balance(Side before, Side after) {
-        terminal.line("max/mean " + Wording.ratio(before.maxOverMean()) + " → " + Wording.ratio(after.maxOverMean())
-                + ", min/mean " + Wording.ratio(before.minOverMean()) + " → " + Wording.ratio(after.minOverMean()));
+        terminal.line("max/mean " + Wording.ratio(before.balance().maxOverMean()) + " → "
+                + Wording.ratio(after.balance().maxOverMean()) + ", min/mean "
+                + Wording.ratio(before.balance().minOverMean()) + " → "
+                + Wording.ratio(after.balance().minOverMean()));
     }
 
     private void copies() {

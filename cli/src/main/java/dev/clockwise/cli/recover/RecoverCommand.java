@@ -75,9 +75,7 @@ public final class RecoverCommand implements Callable<Integer> {
         try (TopologySource source =
                 Phase.of(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision present = source.current();
-            if (!present.replicationFits()) {
-                throw new Fault(SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY + "; nothing was changed");
-            }
+            SyncState.requireFit(present);
             Loss loss = Phase.of(terminal, "asking the nodes", () -> survey(source, options));
             show(() -> text.loss(store, present, loss));
             if (loss.isNothingToDo()) {

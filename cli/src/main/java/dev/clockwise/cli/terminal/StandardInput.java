@@ -15,7 +15,7 @@ public final class StandardInput extends FilterInputStream {
 
     private @Nullable String taken;
 
-    StandardInput(InputStream in) {
+    public StandardInput(InputStream in) {
         super(in);
     }
 

@@ -4,7 +4,6 @@ import dev.clockwise.topology.text.Wording;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -40,27 +39,13 @@ public record Terminal(
 
     private static final int DEFAULT_COLUMNS = 100;
 
-    /** A terminal with any stream as its standard input. */
-    public Terminal(
-            InputStream in,
-            Output out,
-            PrintStream error,
-            boolean typed,
-            boolean screen,
-            boolean errorScreen,
-            int columns,
-            LongSupplier clock,
-            Delay delay) {
-        this(new StandardInput(in), out, error, typed, screen, errorScreen, columns, clock, delay);
-    }
-
     /** The terminal of this process. The launcher reports its width, and which of the streams 0 to 2 are terminals. */
     public static Terminal standard() {
         Map<String, String> environment = System.getenv();
         String terminals = Objects.requireNonNullElseGet(environment.get("CLOCKWISE_TTY"), Terminal::guessTerminals);
         boolean dumb = "dumb".equals(environment.get("TERM"));
         return new Terminal(
-                System.in,
+                new StandardInput(System.in),
                 Output.standard(),
                 new PrintStream(System.err, true, StandardCharsets.UTF_8),
                 terminals.contains("0"),

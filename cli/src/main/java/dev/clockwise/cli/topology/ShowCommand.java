@@ -6,11 +6,8 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.document.TopologyDocument;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,11 +37,7 @@ final class ShowCommand extends StoreCommand {
         print(new ShowReport(store.toString(), present));
         if (save != null) {
             Revision draft = present.revision().then(present.revision().topology());
-            try (OutputFiles files = new OutputFiles(store.files(), Map.of("--save", save), List.of("--save"))) {
-                Objects.requireNonNull(files.of("--save"))
-                        .write(TopologyDocument.write(draft, OutputFiles.formatOf(save)));
-                files.commit();
-            }
+            OutputFiles.writeTopology(store.files(), "--save", save, draft);
             terminal.report("wrote a draft of version " + draft.version() + " to " + save
                     + ": edit it, then use clockwise topology apply");
         }

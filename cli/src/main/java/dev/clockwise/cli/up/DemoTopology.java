@@ -6,6 +6,7 @@ import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -26,7 +27,7 @@ final class DemoTopology implements AutoCloseable {
     /** Writes so many nodes, named node-1 and so on. The version is 0, so it is 1 when they have their addresses. */
     DemoTopology(int count) throws IOException {
         List<Node> nodes = IntStream.rangeClosed(1, count)
-                .mapToObj(i -> Node.of("node-" + i).withAddress(EmbeddedServers.WORD))
+                .mapToObj(i -> Node.of("node-" + i).withAddress(NodeAddress.EMBEDDED))
                 .toList();
         String text = TopologyDocument.write(Revision.of(0, Topology.of(SLOTS, nodes)), DocumentFormat.YAML);
         watchdog = Watchdog.ofFolder("clockwise-up-");

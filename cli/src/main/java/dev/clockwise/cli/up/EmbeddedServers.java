@@ -26,9 +26,6 @@ import java.util.stream.Stream;
  */
 final class EmbeddedServers implements AutoCloseable {
 
-    /** The address of a node that wants a server. */
-    static final String WORD = NodeAddress.EMBEDDED;
-
     /** Each server is a process of some megabytes. A slip in a document must not start thousands. */
     static final int MOST = 64;
 
@@ -49,7 +46,7 @@ final class EmbeddedServers implements AutoCloseable {
     }
 
     static boolean wants(Node node) {
-        return WORD.equals(node.address());
+        return NodeAddress.EMBEDDED.equals(node.address());
     }
 
     /** Whether the node's server was started here. */
@@ -116,7 +113,7 @@ final class EmbeddedServers implements AutoCloseable {
         return after(
                 topology,
                 topology.nodes().stream()
-                        .map(node -> has(node) ? node.withAddress(WORD) : node)
+                        .map(node -> has(node) ? node.withAddress(NodeAddress.EMBEDDED) : node)
                         .toList());
     }
 

@@ -6,6 +6,7 @@ import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.files.PrivateFolders;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.router.node.NodeAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -58,7 +59,7 @@ public final class ServerOrder implements AutoCloseable {
     public Topology fill(TopologyName name, Topology wanted) {
         Topology filled = wanted;
         for (Node node : wanted.nodes()) {
-            if (EmbeddedServers.WORD.equals(node.address())) {
+            if (NodeAddress.EMBEDDED.equals(node.address())) {
                 try {
                     filled = filled.with(node.withAddress(order(name)));
                 } catch (IOException e) {

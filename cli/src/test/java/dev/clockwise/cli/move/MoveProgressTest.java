@@ -3,6 +3,7 @@ package dev.clockwise.cli.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copied;
@@ -24,7 +25,7 @@ class MoveProgressTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         AtomicLong clock = new AtomicLong();
         Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
+                new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 screen,

@@ -16,7 +16,7 @@ class PanelsTest {
     private static String printed(int columns) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
+                new StandardInput(InputStream.nullInputStream()),
                 new Output(out),
                 new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8),
                 false,

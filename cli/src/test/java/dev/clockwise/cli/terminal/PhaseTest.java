@@ -19,7 +19,7 @@ class PhaseTest {
 
     private Terminal terminal(boolean person) {
         return new Terminal(
-                InputStream.nullInputStream(),
+                new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 false,

@@ -20,7 +20,7 @@ class ProgressTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
+                new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 error,
                 false,

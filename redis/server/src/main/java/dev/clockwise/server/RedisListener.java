@@ -117,14 +117,9 @@ public final class RedisListener implements AutoCloseable {
         }
     }
 
-    /** The same, by threads that others use too, and that are closed by whoever started them, after this. */
-    static RedisListener start(Threads threads, TopologySource source, RedisListenerOptions options)
+    /** Starts on the given threads. Unless the listener {@code owns} them, the caller closes them after it. */
+    static RedisListener start(Threads threads, boolean owns, TopologySource source, RedisListenerOptions options)
             throws IOException {
-        return start(threads, false, source, options);
-    }
-
-    private static RedisListener start(
-            Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
         HotKeys hotKeys = new HotKeys(System::nanoTime);
         boolean detect = options.hotKeys().detect();
         RedisRouter router = new RedisRouter(

@@ -46,7 +46,7 @@ public final class Server implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read, or a node of it has no address
      */
     public static Server start(ServerDocument document) throws IOException {
-        return start(document, RouterSources::open);
+        return start(document, name -> RouterSources.builder(name).open());
     }
 
     /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology that is no Redis Cluster. The server closes them. */
@@ -74,7 +74,7 @@ public final class Server implements AutoCloseable {
 
     private void add(Cluster cluster, TopologySource source) throws IOException {
         try {
-            RedisListener listener = RedisListener.start(threads, source, options(cluster));
+            RedisListener listener = RedisListener.start(threads, false, source, options(cluster));
             served.add(new RunningCluster(cluster, source, listener));
             listener.startPresence();
         } catch (IOException | RuntimeException e) {

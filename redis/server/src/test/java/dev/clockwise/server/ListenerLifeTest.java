@@ -91,7 +91,7 @@ class ListenerLifeTest extends OnTwoServers {
 
         assertThat(talk.ask("INCR " + moves)).startsWith("-TRYAGAIN");
         assertThat(talk.ask("FLUSHALL")).startsWith("-TRYAGAIN");
-        Admin admin = closedLater(Admin.start(AdminOptions.loopback(0), Served.by(List.of(late), "1")));
+        Admin admin = closedLater(Admin.start(AdminOptions.loopback(0), Served.by(List.of(late), "1"), false));
         HttpResponse<String> ready = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))

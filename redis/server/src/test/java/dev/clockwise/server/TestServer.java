@@ -116,7 +116,7 @@ public final class TestServer extends TestFleet {
     public Admin admin() {
         if (admin == null) {
             try {
-                admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "9.8.7"));
+                admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "9.8.7"), false);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

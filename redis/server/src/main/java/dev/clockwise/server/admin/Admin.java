@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -180,16 +181,8 @@ public final class Admin implements AutoCloseable {
     /**
      * Starts; it listens when this returns.
      *
-     * @throws IOException if it cannot listen where it should, or has no certificate
-     */
-    public static Admin start(AdminOptions options, Served served) throws IOException {
-        return start(options, served, false);
-    }
-
-    /**
-     * The same, with a choice about the lesson.
-     *
      * @param mayStartRedis whether the lesson has its two scenes with real commands; they start a {@link LessonRedis}. Then the page opens with the lesson
+     * @throws IOException if it cannot listen where it should, or has no certificate
      */
     public static Admin start(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
         return new Admin(options, served, mayStartRedis);
@@ -284,9 +277,9 @@ public final class Admin implements AutoCloseable {
 
     /** Where it listens, as the beginning of what to ask: {@code http://127.0.0.1:7070}. */
     public String url() {
-        String host = address().getAddress().getHostAddress();
-        return scheme + "://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":"
-                + address().getPort();
+        return scheme + "://"
+                + NetUtil.toSocketAddressString(
+                        address().getAddress().getHostAddress(), address().getPort());
     }
 
     /** Whether the page opens with the lesson. Else it opens with the fleet. */

@@ -46,7 +46,7 @@ final class FleetPage implements Page {
         CompletableFuture<?> unused = watch.refresh();
         FleetFacts fleet = watch.facts();
         RoutingTable table = fleet.table();
-        Balance balance = cluster.shares().of(table);
+        Balance balance = cluster.shares(table);
         return Answer.json(200, json -> {
             json.text("cluster", cluster.name())
                     .objects(
@@ -58,7 +58,7 @@ final class FleetPage implements Page {
                             table.isCluster()
                                     ? "cluster"
                                     : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
-                    .number("port", cluster.port())
+                    .number("port", cluster.listener().address().getPort())
                     .number("version", table.version())
                     .text("method", balance.method().toString())
                     .number("commandsPerSecond", Math.round(fleet.rate()))
@@ -163,7 +163,7 @@ final class FleetPage implements Page {
     }
 
     private static void hotKeys(Json json, FleetFacts fleet) {
-        HotKeyOptions options = fleet.cluster().hotKeyOptions();
+        HotKeyOptions options = fleet.cluster().listener().hotKeyOptions();
         Instant now = Instant.now();
         json.flag("detect", options.detect())
                 .objects(

@@ -47,8 +47,7 @@ final class FleetWatch implements AutoCloseable {
         RoutingTable table = cluster.fleet().table();
         Map<String, Double> shares = new HashMap<>();
         // The placement spreads a cluster's unassigned slots over its nodes, which do not serve them.
-        cluster.shares()
-                .of(table)
+        cluster.shares(table)
                 .nodes()
                 .forEach(each -> shares.put(
                         each.node().id(),

@@ -23,7 +23,7 @@ record HotKeyScrape(List<KeyFacts> keys, Map<String, Double> nodeRates, NearCach
         NearCache cache = cluster.router().nearCache();
         return new HotKeyScrape(
                 KeyFacts.of(cluster, Integer.MAX_VALUE),
-                cluster.hotKeys().nodeRates(),
+                cluster.listener().hotKeys().nodeRates(),
                 cache == null ? new NearCacheMeter() : cache.meter());
     }
 

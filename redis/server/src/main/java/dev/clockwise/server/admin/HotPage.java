@@ -27,11 +27,11 @@ final class HotPage implements Page {
     public Answer answer(Query query) {
         query.allow("cluster", "limit");
         ServedCluster cluster = served.asked(query);
-        HotKeyOptions options = cluster.hotKeyOptions();
+        HotKeyOptions options = cluster.listener().hotKeyOptions();
         boolean shown = options.names() == HotKeyOptions.Names.SHOWN;
         List<KeyFacts> keys = KeyFacts.of(cluster, query.whole("limit", KEYS, MOST_KEYS));
         List<Node> nodes = cluster.fleet().table().topology().nodes();
-        Map<String, Double> rates = cluster.hotKeys().nodeRates();
+        Map<String, Double> rates = cluster.listener().hotKeys().nodeRates();
         Map<String, Long> sent = new HashMap<>();
         NodeCounts.of(cluster.fleet()).forEach(each -> sent.put(each.node(), each.callsWithKeys()));
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);

@@ -16,7 +16,7 @@ record KeyFacts(KeyLoad load, boolean cached) {
     /** The busiest keys of a cluster, the busiest first. */
     static List<KeyFacts> of(ServedCluster cluster, int most) {
         NearCache cache = cluster.router().nearCache();
-        return cluster.hotKeys().busiest(most).stream()
+        return cluster.listener().hotKeys().busiest(most).stream()
                 .map(load -> new KeyFacts(
                         load,
                         cache != null

@@ -26,7 +26,7 @@ final class LoadPage implements Page {
         query.allow("cluster");
         ServedCluster cluster = served.askedOrAll(query).get(0);
         RoutingTable table = cluster.fleet().table();
-        Balance balance = cluster.shares().of(table);
+        Balance balance = cluster.shares(table);
         Map<String, Long> commands = new HashMap<>();
         NodeCounts.of(cluster.fleet()).forEach(each -> commands.put(each.node(), each.callsWithKeys()));
         Map<String, String> states = new HashMap<>();
@@ -38,7 +38,7 @@ final class LoadPage implements Page {
                 200,
                 json -> json.text("cluster", cluster.name())
                         .array("clusters", served.clusters(), each -> json.text(each.name()))
-                        .number("port", cluster.port())
+                        .number("port", cluster.listener().address().getPort())
                         .number("epoch", table.topology().epoch())
                         .count("firstEpoch", firstEpochs.get(cluster.name()))
                         .text("method", balance.method().toString())

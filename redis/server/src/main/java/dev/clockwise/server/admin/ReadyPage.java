@@ -32,7 +32,7 @@ final class ReadyPage implements Page {
 
         /** Returns whether other routers can serve this cluster although this one cannot. */
         boolean hasLocalFault() {
-            return cluster.draining().getAsBoolean() || isBehind();
+            return cluster.listener().isDraining() || isBehind();
         }
 
         private boolean isBehind() {
@@ -42,7 +42,7 @@ final class ReadyPage implements Page {
 
         /** Returns why this router serves no key of the cluster; empty if it serves some. */
         String reason() {
-            if (cluster.draining().getAsBoolean()) {
+            if (cluster.listener().isDraining()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
             }
             if (states.isEmpty()) {

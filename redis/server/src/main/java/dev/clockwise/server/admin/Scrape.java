@@ -99,28 +99,28 @@ final class Scrape {
         gauge(
                 "clockwise_clients",
                 "Clients that are connected.",
-                (of, out) -> out.put(of.cluster().clients().all().size()));
+                (of, out) -> out.put(of.cluster().listener().clients().all().size()));
         gauge(
                 "clockwise_clients_limit",
                 "So many clients may be connected.",
-                (of, out) -> out.put(of.cluster().mostClients()));
+                (of, out) -> out.put(of.cluster().listener().mostClients()));
         counter(
                 "clockwise_clients_accepted",
                 "Clients that have come.",
-                (of, out) -> out.put(of.cluster().clients().come()));
+                (of, out) -> out.put(of.cluster().listener().clients().come()));
         counter("clockwise_clients_refused", "Clients that were refused or closed, by why.", (of, out) -> {
             for (Refusal reason : Refusal.values()) {
-                out.put(of.cluster().refusals().count(reason), "reason", reason.toString());
+                out.put(of.cluster().listener().refusals().count(reason), "reason", reason.toString());
             }
         });
         counter(
                 "clockwise_client_pauses",
                 "Times that a client's commands were left to be read later, for it sent more than it may.",
-                (of, out) -> out.put(of.cluster().clients().pauses()));
+                (of, out) -> out.put(of.cluster().listener().clients().pauses()));
         gauge(
                 "clockwise_draining",
                 "1 while no more clients are accepted, else 0.",
-                (of, out) -> out.put(flag(of.cluster().draining().getAsBoolean())));
+                (of, out) -> out.put(flag(of.cluster().listener().isDraining())));
     }
 
     private void topology() {
@@ -181,7 +181,7 @@ final class Scrape {
                         .nodes()
                         .forEach(node -> out.put(node.weight().doubleValue(), "node", node.id())));
         gauge("clockwise_node_share_ratio", "The part of all keys that a node owns, from 0 to 1.", (of, out) -> {
-            for (Balance.NodeShare each : of.cluster().shares().of(of.table()).nodes()) {
+            for (Balance.NodeShare each : of.cluster().shares(of.table()).nodes()) {
                 out.put(each.share().toDouble(), "node", each.node().id());
             }
         });

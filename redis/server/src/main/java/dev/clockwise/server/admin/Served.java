@@ -20,7 +20,7 @@ public final class Served {
      * @param version that of the program
      */
     public static Served by(List<RedisListener> listeners, String version) {
-        return new Served(version, listeners.stream().map(ServedCluster::by).toList());
+        return new Served(version, listeners.stream().map(ServedCluster::new).toList());
     }
 
     String version() {

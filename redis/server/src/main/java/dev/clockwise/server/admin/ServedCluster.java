@@ -1,71 +1,56 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.inspect.OldValues;
+import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.Fleet;
-import dev.clockwise.router.redis.Clients;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.health.HealthMonitor;
-import dev.clockwise.server.hot.HotKeyOptions;
-import dev.clockwise.server.hot.HotKeys;
 import dev.clockwise.topology.TopologySource;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A cluster that an admin reports about.
- *
- * @param name what it is called
- * @param port where its clients connect
- * @param source where its topology comes from
- * @param router its nodes
- * @param shares the shares of its nodes
- * @param monitor reports its health
- * @param hotKeys its busiest keys
- * @param hotKeyOptions what it does about them
- * @param refusals how many clients were refused or closed
- * @param mostClients so many clients may be there at a time
- * @param oldValues what the last change of the placement brought back
- * @param draining whether no more clients are accepted
- */
-record ServedCluster(
-        String name,
-        int port,
-        TopologySource source,
-        RedisRouter router,
-        Shares shares,
-        HealthMonitor monitor,
-        HotKeys hotKeys,
-        HotKeyOptions hotKeyOptions,
-        Refusals refusals,
-        int mostClients,
-        Supplier<OldValues> oldValues,
-        BooleanSupplier draining) {
+/** A cluster that an admin reports on: its listener, its health and the shares of its nodes. Thread-safe. */
+final class ServedCluster {
+    private final RedisListener listener;
+    private final HealthMonitor monitor;
+    private @Nullable RoutingTable balancedTable;
+    private @Nullable Balance balance;
 
-    /** What a listener serves. */
-    static ServedCluster by(RedisListener listener) {
-        Shares shares = new Shares();
-        return new ServedCluster(
-                listener.cluster(),
-                listener.address().getPort(),
-                listener.source(),
-                listener.router(),
-                shares,
-                new HealthMonitor(listener.router(), listener.source(), shares::of),
-                listener.hotKeys(),
-                listener.hotKeyOptions(),
-                listener.refusals(),
-                listener.mostClients(),
-                listener::oldValues,
-                listener::isDraining);
+    ServedCluster(RedisListener listener) {
+        this.listener = listener;
+        monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
+    }
+
+    /** Returns the shares of a table's nodes. The last result is cached, because a large ring takes a while. */
+    synchronized Balance shares(RoutingTable table) {
+        if (balance == null || balancedTable != table) {
+            balance = Balance.of(table.placement());
+            balancedTable = table;
+        }
+        return balance;
+    }
+
+    RedisListener listener() {
+        return listener;
+    }
+
+    HealthMonitor monitor() {
+        return monitor;
+    }
+
+    String name() {
+        return listener.cluster();
+    }
+
+    TopologySource source() {
+        return listener.source();
+    }
+
+    RedisRouter router() {
+        return listener.router();
     }
 
     Fleet fleet() {
-        return router.fleet();
-    }
-
-    Clients clients() {
-        return router.clients();
+        return listener.fleet();
     }
 }

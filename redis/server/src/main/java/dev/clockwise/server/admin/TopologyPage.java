@@ -45,7 +45,9 @@ final class TopologyPage implements Page {
                             document.text("id", state.node().id());
                             state.write(document);
                         })
-                        .object("oldValues", () -> cluster.oldValues().get().write(document))
+                        .object(
+                                "oldValues",
+                                () -> cluster.listener().oldValues().write(document))
                         .raw("document", TopologyDocument.write(shown(revision), DocumentFormat.JSON)));
     }
 

@@ -18,7 +18,6 @@ import dev.clockwise.topology.document.Value.Mapping;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ final class ClusterReader {
                 hotKeys(cluster),
                 checks(cluster.section("checks", List.of("period", "good", "bad"))),
                 timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
-                together(cluster),
+                cluster.choice("together", MultiKeyRule.SAME_TAG),
                 isChosen(cluster, "transactions", "one-node", "split"),
                 isChosen(cluster, "subscribers", "shared", "exact"),
                 limits(cluster.section("limits", LIMITS_FIELDS)),
@@ -123,12 +122,7 @@ final class ClusterReader {
                     "policy miss is for memcached, whose readers take a miss for granted: choose"
                             + " fail-fast or reroute");
         }
-        Value value = cluster.fields().find("policy");
-        List<String> words =
-                Arrays.stream(FailurePolicy.values()).map(FailurePolicy::word).toList();
-        String word = value == null ? FailurePolicy.FAIL_FAST.word() : value.word("policy of a cluster", words);
-        FailurePolicy policy =
-                word.equals(FailurePolicy.REROUTE.word()) ? FailurePolicy.REROUTE : FailurePolicy.FAIL_FAST;
+        FailurePolicy policy = cluster.choice("policy", FailurePolicy.FAIL_FAST);
         if (cluster.has("reroute") && policy != FailurePolicy.REROUTE) {
             throw cluster.error(
                     "reroute",
@@ -148,7 +142,7 @@ final class ClusterReader {
         ReplicationOptions standard = ReplicationOptions.DEFAULT;
         return new ReplicationOptions(
                 section.choice("acknowledge", standard.acknowledge()),
-                section.count("minInSync", standard.minInSync(), 1, Topology.MAX_REPLICAS),
+                section.count("minInSync", standard.minInSync(), Topology.MAX_REPLICAS),
                 section.choice("reads", standard.reads()),
                 (int) section.size("largestKey", standard.largestKey(), 1 << 10, 512L << 20),
                 section.choice("lostKeys", standard.lostKeys()));
@@ -181,22 +175,14 @@ final class ClusterReader {
     private static Checks checks(Section checks) {
         return new Checks(
                 checks.timeOr("off", "period", Duration.ofSeconds(1), Checks.SHORTEST, LONG),
-                checks.count("bad", 3, 1, 100),
-                checks.count("good", 3, 1, 100));
+                checks.count("bad", 3, 100),
+                checks.count("good", 3, 100));
     }
 
     private static Timeouts timeouts(Section timeouts) {
         return new Timeouts(
                 timeouts.time("connect", Duration.ofSeconds(1), SHORT, LONG),
                 timeouts.time("reply", Duration.ofSeconds(5), SHORT, LONG));
-    }
-
-    private static MultiKeyRule together(Section cluster) {
-        Value value = cluster.fields().find("together");
-        List<String> words =
-                Arrays.stream(MultiKeyRule.values()).map(MultiKeyRule::word).toList();
-        String word = value == null ? MultiKeyRule.SAME_TAG.word() : value.word("together of a cluster", words);
-        return word.equals(MultiKeyRule.SAME_NODE.word()) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG;
     }
 
     /** Whether a field of two words has the one that is not its default. */
@@ -209,7 +195,7 @@ final class ClusterReader {
     private static ClientLimits limits(Section limits) {
         ClientLimits standard = ClientLimits.DEFAULT;
         return new ClientLimits(
-                limits.count("clients", standard.clients(), 1, 1_000_000),
+                limits.count("clients", standard.clients(), 1_000_000),
                 request(limits, standard.requestBytes()),
                 limits.size("output", standard.outputBytes(), 64 << 10, 1L << 40),
                 limits.time("unread", standard.unread(), SHORT, LONG),

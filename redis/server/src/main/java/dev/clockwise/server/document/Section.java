@@ -67,14 +67,14 @@ record Section(Mapping fields, String owner, Path directory) {
         return fields.require(owner, name).text(what(name));
     }
 
-    int count(String name, int standard, int least, int most) {
+    int count(String name, int standard, int most) {
         Value value = fields.find(name);
-        return value == null ? standard : (int) value.integer(what(name), least, most);
+        return value == null ? standard : (int) value.integer(what(name), 1, most);
     }
 
     /** A number, or {@code none}, which is 0. */
     int countOrNone(String name, int most) {
-        return isWord(name, "none") ? 0 : count(name, 0, 1, most);
+        return isWord(name, "none") ? 0 : count(name, 0, most);
     }
 
     boolean truth(String name) {
@@ -102,12 +102,13 @@ record Section(Mapping fields, String owner, Path directory) {
         return value == null ? standard : Quantities.size(value, what(name), least, most);
     }
 
-    /** A constant, which documents spell in lower case. */
+    /** A constant, which documents spell in lower case, with hyphens. */
     <T extends Enum<T>> T choice(String name, T standard) {
         Value value = fields.find(name);
         List<T> all = List.of(standard.getDeclaringClass().getEnumConstants());
-        List<String> words =
-                all.stream().map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
+        List<String> words = all.stream()
+                .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .toList();
         return value == null ? standard : all.get(words.indexOf(value.word(what(name), words)));
     }
 

@@ -2,9 +2,8 @@ package dev.clockwise.server.front;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,18 +13,11 @@ public final class Refusals {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
-    private final Map<Refusal, LongAdder> counts = new EnumMap<>(Refusal.class);
-
-    /** None so far. */
-    public Refusals() {
-        for (Refusal refusal : Refusal.values()) {
-            counts.put(refusal, new LongAdder());
-        }
-    }
+    private final Map<Refusal, Long> counts = new ConcurrentHashMap<>();
 
     /** One more, whom somebody else reports. */
     void add(Refusal refusal) {
-        adder(refusal).increment();
+        counts.merge(refusal, 1L, Long::sum);
     }
 
     /** One more, who came from this address: the log reports it. */
@@ -42,14 +34,6 @@ public final class Refusals {
 
     /** How many for this reason; wrong passwords are counted one by one. */
     public long count(Refusal refusal) {
-        return adder(refusal).sum();
-    }
-
-    private LongAdder adder(Refusal refusal) {
-        LongAdder adder = counts.get(refusal);
-        if (adder == null) {
-            throw new IllegalStateException(refusal + " has a counter");
-        }
-        return adder;
+        return counts.getOrDefault(refusal, 0L);
     }
 }

@@ -125,7 +125,7 @@ public final class HotKeys implements KeySamples {
                     .filter(second -> now - second.start <= span)
                     .toList();
             double total = recent.stream()
-                    .flatMap(second -> second.nodes.values().stream())
+                    .flatMap(second -> second.commandsByNode().values().stream())
                     .mapToLong(Long::longValue)
                     .sum();
             counts(recent).forEach((key, count) -> {
@@ -206,7 +206,7 @@ public final class HotKeys implements KeySamples {
             long from = heat == null ? seconds.getFirst().start : count.from;
             long atNode = seconds.stream()
                     .filter(second -> second.start - from >= 0)
-                    .mapToLong(second -> second.nodes.getOrDefault(count.node, 0L))
+                    .mapToLong(second -> second.commandsByNode().getOrDefault(count.node, 0L))
                     .sum();
             loads.add(new KeyLoad(
                     key,
@@ -227,8 +227,9 @@ public final class HotKeys implements KeySamples {
         forget(now);
         Map<String, Double> rates = new TreeMap<>();
         for (Second second : seconds) {
-            second.nodes.forEach(
-                    (node, commands) -> rates.merge(node, rate(commands, seconds.getFirst().start, now), Double::sum));
+            second.commandsByNode()
+                    .forEach((node, commands) ->
+                            rates.merge(node, rate(commands, seconds.getFirst().start, now), Double::sum));
         }
         return rates;
     }

@@ -25,7 +25,7 @@ final class Second {
     final long start;
 
     /** Commands by the id of the node. */
-    final Map<String, Long> nodes = new HashMap<>();
+    private final Map<String, Long> nodes = new HashMap<>();
 
     private @Nullable ItemsSketch<Use> sketch;
 
@@ -43,6 +43,10 @@ final class Second {
         sketch.update(use, commands);
         nodes.merge(use.node(), (long) commands, Long::sum);
         changed = true;
+    }
+
+    Map<String, Long> commandsByNode() {
+        return nodes;
     }
 
     /** At least so many commands each frequent use has had. */

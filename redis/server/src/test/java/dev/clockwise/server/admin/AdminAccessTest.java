@@ -73,7 +73,7 @@ class AdminAccessTest {
     }
 
     private Admin admin(AdminOptions options) throws IOException {
-        return Admin.start(options, Served.by(List.of(fleet.listener()), "1"));
+        return Admin.start(options, Served.by(List.of(fleet.listener()), "1"), false);
     }
 
     private static int status(HttpClient client, Admin admin, String... headers) throws Exception {

@@ -70,7 +70,8 @@ class AdminClustersTest {
                         server.clusters().stream()
                                 .map(Server.RunningCluster::listener)
                                 .toList(),
-                        "1"));
+                        "1"),
+                false);
         await().atMost(PATIENCE).until(() -> json("/ready").get("up").asInt() == 2);
     }
 

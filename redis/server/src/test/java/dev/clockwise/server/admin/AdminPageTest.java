@@ -67,8 +67,8 @@ class AdminPageTest {
 
     @Test
     void filesNeedNoTokenAndFactsDo() throws IOException {
-        try (Admin admin =
-                Admin.start(new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served)) {
+        try (Admin admin = Admin.start(
+                new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served, false)) {
             assertThat(List.of("/", "/lesson", "/fleet"))
                     .allMatch(path -> status(admin, path).join() == 200);
             assertThat(PageFiles.names())
@@ -95,7 +95,7 @@ class AdminPageTest {
 
     @Test
     void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
-        try (Admin admin = Admin.start(AdminOptions.loopback(0), served)) {
+        try (Admin admin = Admin.start(AdminOptions.loopback(0), served, false)) {
             List<CompletableFuture<Integer>> asked;
             synchronized (served.clusters().get(0).shares()) {
                 asked = Stream.generate(() -> status(admin, "/page/load"))

@@ -287,7 +287,8 @@ class AdminTest {
     @Test
     void aPortThatIsTakenIsNamed() {
         int taken = fleet.admin().address().getPort();
-        assertThatThrownBy(() -> Admin.start(AdminOptions.loopback(taken), Served.by(List.of(fleet.listener()), "1")))
+        assertThatThrownBy(() ->
+                        Admin.start(AdminOptions.loopback(taken), Served.by(List.of(fleet.listener()), "1"), false))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + taken)
                 .hasMessageContaining("name another port, 0 for any that is free");

@@ -115,7 +115,8 @@ class HeadlineTest {
                         folder.resolve("server.yaml")));
                 Admin admin = Admin.start(
                         AdminOptions.loopback(0),
-                        Served.by(List.of(server.clusters().get(0).listener()), "1"))) {
+                        Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                        false)) {
             cluster.primaries().get(0).close();
             soon(() -> {
                 try (InputStream page =

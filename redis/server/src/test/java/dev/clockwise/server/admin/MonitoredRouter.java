@@ -46,7 +46,8 @@ final class MonitoredRouter implements AutoCloseable {
                 folder.resolve("server.yaml")));
         admin = Admin.start(
                 AdminOptions.loopback(0),
-                Served.by(List.of(server.clusters().get(0).listener()), "1"));
+                Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                false);
     }
 
     HttpResponse<String> get(String path) throws IOException, InterruptedException {
