@@ -91,9 +91,4 @@ abstract class Buckets extends Hashed {
     public Object structure() {
         return new Object[0];
     }
-
-    @Override
-    public Object[] nodes() {
-        return new Object[0];
-    }
 }

@@ -40,7 +40,9 @@ public interface Contender {
     Object structure();
 
     /** What stands for the nodes: what of it is in the structure is not counted as memory. */
-    Object[] nodes();
+    default Object[] nodes() {
+        return new Object[0];
+    }
 
     /** How many bytes of memory a lookup needs beside the nodes. */
     default long bytes() {

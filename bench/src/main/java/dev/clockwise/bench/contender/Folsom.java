@@ -11,12 +11,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The ring of folsom, over stubs of its clients; a text key becomes bytes as folsom makes them. */
-final class Folsom implements Contender {
+final class Folsom extends ListContender<AddressAndClient> {
 
     private static final int PORT = 11_211;
-    private static final int POINTS = 160;
 
-    private final Members<AddressAndClient> members;
     private final Continuum continuum;
 
     /** A client that says it is connected, as the ring asks on every lookup. */
@@ -59,8 +57,8 @@ final class Folsom implements Contender {
     }
 
     private Folsom(Members<AddressAndClient> members, List<AddressAndClient> clients) {
-        this.members = members;
-        this.continuum = new Continuum(clients, POINTS);
+        super(members);
+        this.continuum = new Continuum(clients, Points.PER_NODE);
     }
 
     private static AddressAndClient client(int number) {
@@ -78,32 +76,17 @@ final class Folsom implements Contender {
     }
 
     @Override
+    Contender update(List<AddressAndClient> nodes) {
+        return new Folsom(members, nodes);
+    }
+
+    @Override
     public Contender built() {
         return new Folsom(members);
     }
 
     @Override
-    public Contender joined() {
-        return new Folsom(members, members.more());
-    }
-
-    @Override
-    public Contender left() {
-        return new Folsom(members, members.less());
-    }
-
-    @Override
     public Object structure() {
         return continuum;
-    }
-
-    @Override
-    public Object[] nodes() {
-        return members.more().toArray();
-    }
-
-    @Override
-    public long points() {
-        return (long) POINTS * members.nodes().size();
     }
 }

@@ -7,11 +7,8 @@ import redis.clients.jedis.util.Sharded;
 
 /** What places keys in ShardedJedis of Jedis 3, with shards that open no connections. */
 @SuppressWarnings("deprecation") // as all of it is since Jedis 4
-final class Jedis implements Contender {
+final class Jedis extends ListContender<Shard> {
 
-    private static final int POINTS = 160;
-
-    private final Members<Shard> members;
     private final Sharded<String, Shard> sharded;
 
     /** A shard whose connection is a text. */
@@ -43,7 +40,7 @@ final class Jedis implements Contender {
     }
 
     private Jedis(Members<Shard> members, List<Shard> shards) {
-        this.members = members;
+        super(members);
         this.sharded = new Sharded<>(shards, Hashing.MURMUR_HASH);
     }
 
@@ -58,32 +55,17 @@ final class Jedis implements Contender {
     }
 
     @Override
+    Contender update(List<Shard> nodes) {
+        return new Jedis(members, nodes);
+    }
+
+    @Override
     public Contender built() {
         return new Jedis(members);
     }
 
     @Override
-    public Contender joined() {
-        return new Jedis(members, members.more());
-    }
-
-    @Override
-    public Contender left() {
-        return new Jedis(members, members.less());
-    }
-
-    @Override
     public Object structure() {
         return sharded;
-    }
-
-    @Override
-    public Object[] nodes() {
-        return members.more().toArray();
-    }
-
-    @Override
-    public long points() {
-        return (long) POINTS * members.nodes().size();
     }
 }

@@ -60,9 +60,4 @@ final class JumpBackAnchor extends Hashed {
     public Object structure() {
         return hasher;
     }
-
-    @Override
-    public Object[] nodes() {
-        return new Object[0];
-    }
 }

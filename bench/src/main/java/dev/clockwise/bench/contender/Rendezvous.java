@@ -70,9 +70,4 @@ final class Rendezvous extends Hashed {
     public Object structure() {
         return seeds;
     }
-
-    @Override
-    public Object[] nodes() {
-        return new Object[0];
-    }
 }

@@ -61,11 +61,6 @@ final class SortedArrayRing extends Hashed {
     }
 
     @Override
-    public Object[] nodes() {
-        return new Object[0];
-    }
-
-    @Override
     public long points() {
         return points.length;
     }

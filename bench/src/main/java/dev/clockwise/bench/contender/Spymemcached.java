@@ -8,11 +8,8 @@ import net.spy.memcached.KetamaNodeLocator;
 import net.spy.memcached.MemcachedNode;
 
 /** The ketama locator of spymemcached, over stubs of its nodes; it updates itself by building anew. */
-final class Spymemcached implements Contender {
+final class Spymemcached extends ListContender<MemcachedNode> {
 
-    private static final int POINTS = 160;
-
-    private final Members<MemcachedNode> members;
     private final KetamaNodeLocator locator;
 
     Spymemcached(int nodes) {
@@ -22,7 +19,7 @@ final class Spymemcached implements Contender {
     }
 
     private Spymemcached(Members<MemcachedNode> members) {
-        this.members = members;
+        super(members);
         this.locator = new KetamaNodeLocator(members.nodes(), DefaultHashAlgorithm.KETAMA_HASH);
     }
 
@@ -42,16 +39,7 @@ final class Spymemcached implements Contender {
     }
 
     @Override
-    public Contender joined() {
-        return updated(members.more());
-    }
-
-    @Override
-    public Contender left() {
-        return updated(members.less());
-    }
-
-    private Contender updated(List<MemcachedNode> nodes) {
+    Contender update(List<MemcachedNode> nodes) {
         locator.updateLocator(nodes);
         return this;
     }
@@ -59,15 +47,5 @@ final class Spymemcached implements Contender {
     @Override
     public Object structure() {
         return locator;
-    }
-
-    @Override
-    public Object[] nodes() {
-        return members.more().toArray();
-    }
-
-    @Override
-    public long points() {
-        return (long) POINTS * members.nodes().size();
     }
 }

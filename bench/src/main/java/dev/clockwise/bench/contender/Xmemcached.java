@@ -12,14 +12,11 @@ import net.rubyeye.xmemcached.impl.MemcachedTCPSession;
 import net.rubyeye.xmemcached.utils.InetSocketAddressWrapper;
 
 /** The ketama locator of xmemcached, over sessions that are not connected; it updates itself by building anew. */
-final class Xmemcached implements Contender {
-
-    private static final int POINTS = 160;
+final class Xmemcached extends ListContender<Session> {
 
     private static final NioSessionConfig CONFIGURATION = new NioSessionConfig(
             null, new HandlerAdapter(), null, new MemcachedCodecFactory(), null, null, null, false, 0, 0);
 
-    private final Members<Session> members;
     private final KetamaMemcachedSessionLocator locator = new KetamaMemcachedSessionLocator(HashAlgorithm.KETAMA_HASH);
 
     /** A session that is not connected. */
@@ -43,7 +40,7 @@ final class Xmemcached implements Contender {
     }
 
     private Xmemcached(Members<Session> members) {
-        this.members = members;
+        super(members);
         locator.updateSessions(members.nodes());
     }
 
@@ -63,16 +60,7 @@ final class Xmemcached implements Contender {
     }
 
     @Override
-    public Contender joined() {
-        return updated(members.more());
-    }
-
-    @Override
-    public Contender left() {
-        return updated(members.less());
-    }
-
-    private Contender updated(List<Session> sessions) {
+    Contender update(List<Session> sessions) {
         locator.updateSessions(sessions);
         return this;
     }
@@ -80,15 +68,5 @@ final class Xmemcached implements Contender {
     @Override
     public Object structure() {
         return locator;
-    }
-
-    @Override
-    public Object[] nodes() {
-        return members.more().toArray();
-    }
-
-    @Override
-    public long points() {
-        return (long) POINTS * members.nodes().size();
     }
 }
