@@ -35,14 +35,7 @@ record FloatJump() implements Ranking {
     @Override
     public Ranker ranker(List<Node> listed) {
         int nodes = listed.size();
-        return (position, key, offset, length, count) -> {
-            int[] ranked = new int[count];
-            int number = count == 0 ? 0 : number(position, nodes);
-            for (int i = 0; i < count; i++) {
-                ranked[i] = (number + i) % nodes;
-            }
-            return ranked;
-        };
+        return (position, key, offset, length, count) -> Ch3Ranking.from(number(position, nodes), nodes, count);
     }
 
     private static int number(long position, int nodes) {

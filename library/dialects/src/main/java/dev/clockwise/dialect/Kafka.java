@@ -22,7 +22,6 @@ final class Kafka {
                 List.of(),
                 List.of(Attribute.number("the number of the partition")),
                 values -> new TableRule(
-                        PositionHash.of(DialectHashes.MURMUR2_31_SEED_9747B28C, Space.bits(31)),
-                        new ListFill(ListFill.Order.LISTED, ListFill.Repeats.ONCE))));
+                        PositionHash.of(DialectHashes.MURMUR2_31_SEED_9747B28C, Space.bits(31)), ListFill.SERVERS)));
     }
 }

@@ -48,9 +48,7 @@ final class Mcrouter {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER),
-                        values -> new TableRule(
-                                PositionHash.of(HashFunction.CRC32, Space.bits(31)),
-                                new ListFill(ListFill.Order.LISTED, ListFill.Repeats.ONCE))),
+                        values -> new TableRule(PositionHash.of(HashFunction.CRC32, Space.bits(31)), ListFill.SERVERS)),
                 new Dialect(
                         "mcrouter-rendezvous",
                         "mcrouter: Rendezvous",

@@ -69,8 +69,7 @@ final class Nginx {
                 return new KeyedRule(KeyHashes.of(DialectHashes.CRC15), Rehash.of(topology));
             }
         }
-        return new TableRule(
-                KeyHashes.of(DialectHashes.CRC15), new ListFill(ListFill.Order.LISTED, ListFill.Repeats.BY_WEIGHT));
+        return new TableRule(KeyHashes.of(DialectHashes.CRC15), ListFill.BY_WEIGHT);
     }
 
     /** What is not offered. */

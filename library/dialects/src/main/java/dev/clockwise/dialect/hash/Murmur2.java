@@ -22,11 +22,6 @@ final class Murmur2 {
         return finish(hash);
     }
 
-    /** MurmurHash64A of the 8 bytes of {@code word}, little-endian. */
-    public static long hash64A(long word, long seed) {
-        return finish(add(start(seed, Long.BYTES), word));
-    }
-
     private static long start(long seed, int length) {
         return seed ^ (length * FACTOR_64);
     }

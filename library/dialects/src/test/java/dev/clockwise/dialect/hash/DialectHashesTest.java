@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.hash.Hashing;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashFunctionContract;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -107,17 +105,6 @@ class DialectHashesTest extends HashFunctionContract {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(Integer.toHexString(Jenkins.lookup3(bytes, 0, bytes.length, (int) seed)))
                 .isEqualTo(hex);
-    }
-
-    @Test
-    void murmurOfAWordIsThatOfItsBytes() {
-        for (long word : new long[] {0, 1, -1, 0x0123456789abcdefL, Long.MIN_VALUE}) {
-            byte[] bytes = ByteBuffer.allocate(8)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putLong(word)
-                    .array();
-            assertThat(Murmur2.hash64A(word, 7)).isEqualTo(Murmur2.hash64A(bytes, 0, 8, 7));
-        }
     }
 
     @Test
