@@ -72,8 +72,7 @@ public final class RedisListener implements AutoCloseable {
         hotKeyOptions = options.hotKeys();
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
-        acceptor =
-                new ClientAcceptor(router, options.front(), threads.background().passwords());
+        acceptor = new ClientAcceptor(router, options.front(), threads.passwords());
         Descriptors descriptors = threads.loops().descriptors();
         int loops = router.fleet().loops().size();
         descriptors.keep(() ->
@@ -97,7 +96,7 @@ public final class RedisListener implements AutoCloseable {
         channel = bound.channel();
         TlsFiles tls = options.front().tls();
         if (tls != null) {
-            threads.background().often(tls::refresh);
+            tls.watch(threads.files());
         }
     }
 

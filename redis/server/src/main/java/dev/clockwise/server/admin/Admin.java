@@ -97,8 +97,7 @@ public final class Admin implements AutoCloseable {
         var unusedTicks = BackgroundTasks.repeat(
                 looks, Duration.ofSeconds(1), () -> watches.values().forEach(FleetWatch::tick));
         if (tls != null) {
-            var unusedLooks =
-                    BackgroundTasks.repeat(looks, Duration.ofSeconds(TlsFiles.SECONDS_BETWEEN_LOOKS), tls::refresh);
+            tls.watch(looks);
         }
     }
 

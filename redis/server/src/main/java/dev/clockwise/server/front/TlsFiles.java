@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import dev.clockwise.router.node.BackgroundTasks;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +23,7 @@ public final class TlsFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
 
-    /** So often the files are to be looked at. */
-    public static final int SECONDS_BETWEEN_LOOKS = 10;
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
     private static final int LARGEST = 1 << 20;
 
@@ -50,6 +51,11 @@ public final class TlsFiles {
      */
     public static TlsFiles open(Path certificate, Path key) throws IOException {
         return new TlsFiles(certificate, key);
+    }
+
+    /** Refreshes periodically, until the executor is shut down. */
+    public void watch(ScheduledExecutorService executor) {
+        var unused = BackgroundTasks.repeat(executor, REFRESH_INTERVAL, this::refresh);
     }
 
     /** Reads the files again if they have changed. Blocks; what is wrong is logged once, and what was good stays. */
