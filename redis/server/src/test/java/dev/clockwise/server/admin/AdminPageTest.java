@@ -97,7 +97,7 @@ class AdminPageTest {
     void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
         try (Admin admin = Admin.start(AdminOptions.loopback(0), served, false)) {
             List<CompletableFuture<Integer>> asked;
-            synchronized (served.clusters().get(0).shares()) {
+            synchronized (served.clusters().get(0)) {
                 asked = Stream.generate(() -> status(admin, "/page/load"))
                         .limit(20)
                         .toList();
