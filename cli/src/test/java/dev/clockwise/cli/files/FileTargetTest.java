@@ -25,7 +25,7 @@ class FileTargetTest {
     void aFileAppearsWholeOrNotAtAll() throws IOException {
         Path target = folder.resolve("page.html");
         try (FileTarget file = new FileTarget(target, false)) {
-            file.write(new byte[] {'a'}, 0, 1);
+            file.write(new byte[] {'a'});
         }
         try (Stream<Path> left = Files.list(folder)) {
             assertThat(left).isEmpty();
