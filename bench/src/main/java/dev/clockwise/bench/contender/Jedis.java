@@ -7,12 +7,12 @@ import redis.clients.jedis.util.Sharded;
 
 /** What places keys in ShardedJedis of Jedis 3, with shards that open no connections. */
 @SuppressWarnings("deprecation") // as all of it is since Jedis 4
-final class Jedis extends ListContender<Shard> {
+final class Jedis extends ListContender<Jedis.Shard> {
 
     private final Sharded<String, Shard> sharded;
 
     /** A shard whose connection is a text. */
-    private static final class Shard extends ShardInfo<String> {
+    static final class Shard extends ShardInfo<String> {
         private final String id;
 
         private Shard(String id) {
