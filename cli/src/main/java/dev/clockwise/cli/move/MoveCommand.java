@@ -31,6 +31,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,6 @@ import picocli.CommandLine.Spec;
             "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
             "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
             "  clockwise move -t zk://zk-1/cache --replace cache-2=redis://10.0.0.9:6379 --throttle 20MB/s",
@@ -158,7 +158,7 @@ public final class MoveCommand implements Callable<Integer> {
             }
             Revision present = source.current();
             requireVersionsLeft(present);
-            requireFit(present);
+            SyncState.requireFit(present);
             Optional<LastMove> unfinished =
                     goal.namesDocuments() ? Optional.empty() : Rerun.unfinished(source, options);
             if (unfinished.isPresent()) {
@@ -200,12 +200,6 @@ public final class MoveCommand implements Callable<Integer> {
         return goal.setsReplicas()
                 ? Preflight.ofReplication(source, present, after, allKeys, trust::addTo)
                 : Preflight.of(source, present, after, allKeys, trust::addTo);
-    }
-
-    private static void requireFit(Revision present) {
-        if (!present.replicationFits()) {
-            throw new Fault(SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY + "; nothing was changed");
-        }
     }
 
     /** The same command has switched already. To plan it again could undo that, so only its cleanup runs. */
@@ -357,7 +351,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     private void printJson(TopologyName origin, String end) {
         if (json) {
-            terminal.printEvenUnread(() -> report.print(origin, end, terminal));
+            terminal.printEvenUnread(() -> Json.write(terminal.out(), out -> report.write(origin, end, out)));
         }
     }
 }

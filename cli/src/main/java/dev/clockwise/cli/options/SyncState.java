@@ -1,6 +1,7 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Placement;
+import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -24,6 +25,13 @@ public final class SyncState {
     public static final String MISFIT_REMEDY = "undo the edit, and make the change with clockwise move";
 
     private SyncState() {}
+
+    /** Refuses to change a topology whose replication section does not fit it. */
+    public static void requireFit(Revision revision) {
+        if (!revision.replicationFits()) {
+            throw new Fault(MISFIT + ": " + MISFIT_REMEDY + "; nothing was changed");
+        }
+    }
 
     /** One sentence: on how many nodes a key is stored, and how many nodes are in sync. */
     public static String summary(Revision revision) {
@@ -115,19 +123,14 @@ public final class SyncState {
 
     /** Writes the field {@code replication}. It is null without a section. */
     public static void write(Revision revision, Json json) {
-        revision.replication()
-                .ifPresentOrElse(
-                        section -> json.object(
-                                "replication",
-                                () -> json.number("replicas", section.replicas())
-                                        .flag("fits", revision.replicationFits())
-                                        .number(
-                                                "unavailableShare",
-                                                unavailable(revision)
-                                                        .map(Unavailable::share)
-                                                        .orElse(0.0))
-                                        .array("members", section.members(), member -> write(member, json))),
-                        () -> json.nothing("replication"));
+        json.objectOrNull("replication", revision.replication().orElse(null), section -> {
+            double unavailableShare =
+                    unavailable(revision).map(Unavailable::share).orElse(0.0);
+            json.number("replicas", section.replicas())
+                    .flag("fits", revision.replicationFits())
+                    .number("unavailableShare", unavailableShare)
+                    .array("members", section.members(), member -> write(member, json));
+        });
     }
 
     /** Writes a member as an element of an array. */

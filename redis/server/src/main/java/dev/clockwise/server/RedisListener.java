@@ -72,8 +72,7 @@ public final class RedisListener implements AutoCloseable {
         hotKeyOptions = options.hotKeys();
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
-        acceptor =
-                new ClientAcceptor(router, options.front(), threads.background().passwords());
+        acceptor = new ClientAcceptor(router, options.front(), threads.passwords());
         Descriptors descriptors = threads.loops().descriptors();
         int loops = router.fleet().loops().size();
         descriptors.keep(() ->
@@ -97,7 +96,7 @@ public final class RedisListener implements AutoCloseable {
         channel = bound.channel();
         TlsFiles tls = options.front().tls();
         if (tls != null) {
-            threads.background().often(tls::refresh);
+            tls.watch(threads.files());
         }
     }
 
@@ -117,14 +116,9 @@ public final class RedisListener implements AutoCloseable {
         }
     }
 
-    /** The same, by threads that others use too, and that are closed by whoever started them, after this. */
-    static RedisListener start(Threads threads, TopologySource source, RedisListenerOptions options)
+    /** Starts on the given threads. Unless the listener {@code owns} them, the caller closes them after it. */
+    static RedisListener start(Threads threads, boolean owns, TopologySource source, RedisListenerOptions options)
             throws IOException {
-        return start(threads, false, source, options);
-    }
-
-    private static RedisListener start(
-            Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
         HotKeys hotKeys = new HotKeys(System::nanoTime);
         boolean detect = options.hotKeys().detect();
         RedisRouter router = new RedisRouter(

@@ -27,11 +27,11 @@ final class HotPage implements Page {
     public Answer answer(Query query) {
         query.allow("cluster", "limit");
         ServedCluster cluster = served.asked(query);
-        HotKeyOptions options = cluster.hotKeyOptions();
+        HotKeyOptions options = cluster.listener().hotKeyOptions();
         boolean shown = options.names() == HotKeyOptions.Names.SHOWN;
         List<KeyFacts> keys = KeyFacts.of(cluster, query.whole("limit", KEYS, MOST_KEYS));
         List<Node> nodes = cluster.fleet().table().topology().nodes();
-        Map<String, Double> rates = cluster.hotKeys().nodeRates();
+        Map<String, Double> rates = cluster.listener().hotKeys().nodeRates();
         Map<String, Long> sent = new HashMap<>();
         NodeCounts.of(cluster.fleet()).forEach(each -> sent.put(each.node(), each.callsWithKeys()));
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -42,13 +42,13 @@ final class HotPage implements Page {
                         .flag("detect", options.detect())
                         .text("names", shown ? "shown" : "hidden")
                         .flag("nearCache", options.nearCache() != null)
-                        .array(
+                        .objects(
                                 "nodes",
                                 nodes,
-                                node -> json.object(() -> json.text("id", node.id())
+                                node -> json.text("id", node.id())
                                         .number("commandsPerSecond", tenths(rates.getOrDefault(node.id(), 0.0)))
-                                        .count("sent", sent.getOrDefault(node.id(), 0L))))
-                        .array("keys", keys, key -> json.object(() -> write(json, key, shown, now))));
+                                        .count("sent", sent.getOrDefault(node.id(), 0L)))
+                        .objects("keys", keys, key -> write(json, key, shown, now)));
     }
 
     static void write(Json json, KeyFacts key, boolean shown, Instant now) {

@@ -32,7 +32,7 @@ final class ReadyPage implements Page {
 
         /** Returns whether other routers can serve this cluster although this one cannot. */
         boolean hasLocalFault() {
-            return cluster.draining().getAsBoolean() || isBehind();
+            return cluster.listener().isDraining() || isBehind();
         }
 
         private boolean isBehind() {
@@ -42,7 +42,7 @@ final class ReadyPage implements Page {
 
         /** Returns why this router serves no key of the cluster; empty if it serves some. */
         String reason() {
-            if (cluster.draining().getAsBoolean()) {
+            if (cluster.listener().isDraining()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
             }
             if (states.isEmpty()) {
@@ -84,20 +84,17 @@ final class ReadyPage implements Page {
                         .text("reason", ready ? null : String.join("; ", reasons))
                         .number("nodes", nodes)
                         .number("up", nodes - missing)
-                        .array(
+                        .objects(
                                 "health",
                                 standings,
-                                each -> document.object(() -> each.health()
+                                each -> each.health()
                                         .write(document.text(
-                                                "cluster", each.cluster().name()))))
-                        .array(
-                                "missing",
-                                missing(standings),
-                                row -> document.object(() -> {
-                                    document.text("cluster", row.cluster().name())
-                                            .text("node", row.state().node().id());
-                                    row.state().write(document);
-                                })));
+                                                "cluster", each.cluster().name())))
+                        .objects("missing", missing(standings), row -> {
+                            document.text("cluster", row.cluster().name())
+                                    .text("node", row.state().node().id());
+                            row.state().write(document);
+                        }));
     }
 
     private static List<Standing> standings(List<ServedCluster> clusters) throws InterruptedException {
