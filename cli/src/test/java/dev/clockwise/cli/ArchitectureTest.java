@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import dev.clockwise.testkit.ModuleArchitecture;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.local",
                         "dev.clockwise.hash",
                         "dev.clockwise.imports",
-                        "dev.clockwise.inspect",
+                        "dev.clockwise.inspect..",
                         "dev.clockwise.movement",
                         "dev.clockwise.mover..",
                         "dev.clockwise.mover.copy",
@@ -61,6 +62,8 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.node",
                         "dev.clockwise.server..",
+                        "dev.clockwise.wire.reply",
+                        "dev.clockwise.wire.resp",
                         "ch.qos.logback..",
                         "com.dynatrace.hash4j..",
                         "java.io",
@@ -103,5 +106,10 @@ class ArchitectureTest extends ModuleArchitecture {
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
                 .ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..plan", "..cli.move"))
                 .check(classes);
+    }
+
+    @Test
+    void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
+        assertUsesSharedRedisClient();
     }
 }

@@ -3,15 +3,13 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
-import java.io.BufferedReader;
-import java.io.EOFException;
-import java.io.IOException;
-import java.io.InputStreamReader;
+import dev.clockwise.wire.resp.Value;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -25,10 +23,13 @@ final class Traffic implements AutoCloseable {
     private static final int QUIET_ROUNDS = 10;
     private static final long PAUSE_NANOS = 200_000;
 
+    /** Effectively unlimited: the router applies its own timeouts, and answers with an error. */
+    static final Duration TIMEOUT = Duration.ofDays(1);
+
     private final Terminal terminal;
     private final Supplier<Revision> served;
-    private final Socket socket;
-    private final BufferedReader replies;
+    private final BlockingNodeClient client;
+    private volatile boolean closed;
 
     /** The last round whose write was acknowledged, for each key; 0 for none. */
     private final long[] written = new long[KEYS];
@@ -39,11 +40,10 @@ final class Traffic implements AutoCloseable {
     private long errors;
 
     /** Begins at once. From then on nobody else may write to standard output. */
-    Traffic(InetSocketAddress router, Supplier<Revision> served, Terminal terminal) throws IOException {
+    Traffic(InetSocketAddress router, Supplier<Revision> served, Terminal terminal) {
         this.terminal = terminal;
         this.served = served;
-        socket = new Socket(router.getAddress(), router.getPort());
-        replies = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+        client = BlockingNodeClient.open(router, TIMEOUT);
         new Thread(this::run, "clockwise-traffic").start();
     }
 
@@ -68,19 +68,19 @@ final class Traffic implements AutoCloseable {
                     reportedSync = sync;
                 }
             }
-        } catch (IOException e) {
-            if (!socket.isClosed()) {
+        } catch (MoveException e) {
+            if (!closed) {
                 terminal.warn("the traffic has ended: " + e.getMessage());
             }
         }
     }
 
-    private void round(long round) throws IOException {
+    private void round(long round) {
         for (int key = 0; key < KEYS; key++) {
             if (written[key] > 0) {
                 read(key);
             }
-            if (ask("SET " + name(key) + " " + round + " EX 86400").equals("+OK")) {
+            if (client.send("SET", name(key), round, "EX", 86_400) instanceof Value.Text) {
                 written[key] = round;
             } else {
                 errors++;
@@ -89,15 +89,15 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private void read(int key) throws IOException {
+    private void read(int key) {
         reads++;
-        String reply = ask("GET " + name(key));
-        if (reply.equals("$-1")) {
+        Value reply = client.send("GET", name(key));
+        if (reply instanceof Value.Nothing) {
             misses++;
-        } else if (!reply.startsWith("$")) {
+        } else if (reply instanceof Value.Error) {
             errors++;
         } else {
-            String value = line();
+            String value = reply.toString();
             // A newer value is right too: a write that got an error may have been done.
             old += value.matches("[0-9]{1,18}") && Long.parseLong(value) >= written[key] ? 0 : 1;
         }
@@ -105,19 +105,6 @@ final class Traffic implements AutoCloseable {
 
     private static String name(int key) {
         return "clockwise-traffic:" + key;
-    }
-
-    private String ask(String command) throws IOException {
-        socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
-        return line();
-    }
-
-    private String line() throws IOException {
-        String line = replies.readLine();
-        if (line == null) {
-            throw new EOFException("the router closed the connection");
-        }
-        return line;
     }
 
     /** How many nodes are in sync; empty without replication. */
@@ -138,7 +125,8 @@ final class Traffic implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        socket.close();
+    public void close() {
+        closed = true;
+        client.close();
     }
 }

@@ -44,7 +44,8 @@ public final class EmptyServers {
 
     private static String incarnation(Nodes nodes, Node node) {
         try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, PATIENCE_NANOS)) {
-            return client.await("EVAL", Incarnation.claim(client.line()::send, "", ThreadLocalRandom.current()))
+            return client.await(
+                            "EVAL", Incarnation.claim(client.line().withRawErrors(), "", ThreadLocalRandom.current()))
                     .name();
         }
     }

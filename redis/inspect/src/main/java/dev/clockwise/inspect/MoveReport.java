@@ -1,5 +1,6 @@
 package dev.clockwise.inspect;
 
+import dev.clockwise.wire.reply.ClientEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,26 +20,28 @@ public record MoveReport(String step, long done, long total, List<Slots> flows) 
 
     private static final String PREFIX = "clockwise:progress:";
     private static final int MOST_FLOWS = 32;
-    private static final Pattern NAME =
-            Pattern.compile(" name=" + PREFIX + "([a-z_]{1,20}),(\\d{1,18}),(\\d{1,18})(\\S*)");
+    private static final Pattern NAME = Pattern.compile(PREFIX + "([a-z_]{1,20}),(\\d{1,18}),(\\d{1,18})(\\S*)");
     private static final Pattern FLOW = Pattern.compile(";([^;>]{1,300})>([^;>=]{1,300})=(\\d{1,5})");
 
     /** So many slots go from one server to another. */
     public record Slots(String from, String to, int count) {}
 
     /** The report in a reply to {@code CLIENT LIST}. */
-    public static Optional<MoveReport> in(String clients) {
-        Matcher name = NAME.matcher(clients);
-        if (!name.find()) {
-            return Optional.empty();
-        }
+    public static Optional<MoveReport> in(List<ClientEntry> clients) {
+        return clients.stream()
+                .map(client -> NAME.matcher(client.name().toString()))
+                .filter(Matcher::matches)
+                .findFirst()
+                .map(MoveReport::parse);
+    }
+
+    private static MoveReport parse(Matcher name) {
         List<Slots> flows = FLOW.matcher(name.group(4))
                 .results()
                 .limit(MOST_FLOWS)
                 .map(flow -> new Slots(flow.group(1), flow.group(2), Integer.parseInt(flow.group(3))))
                 .toList();
-        return Optional.of(
-                new MoveReport(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3)), flows));
+        return new MoveReport(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3)), flows);
     }
 
     String name() {

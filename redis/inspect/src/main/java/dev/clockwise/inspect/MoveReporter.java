@@ -48,7 +48,7 @@ public final class MoveReporter implements AutoCloseable {
         for (Node node : nodes) {
             CompletableFuture<?> last = sent.get(node);
             if (latest != null && (last == null || last.isDone())) {
-                sent.put(node, probes.ask(node, "CLIENT", "SETNAME", latest.name()));
+                sent.put(node, probes.to(node).ask("CLIENT", "SETNAME", latest.name()));
             }
         }
     }

@@ -3,6 +3,8 @@ package dev.clockwise.inspect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,9 +39,9 @@ public record Presence(
     /** The router is connected, but it shows no presence record. */
     public static final String UNTOLD = "";
 
-    private static final Pattern NAME = Pattern.compile(
-            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
-                    + "(?:,store:(\\w+))?(,can:replicate)?|,version:(\\d{1,19}))? ");
+    private static final Pattern NAME =
+            Pattern.compile("(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
+                    + "(?:,store:(\\w+))?(,can:replicate)?)?");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     public static String role(Topology topology, Node node) {
@@ -55,10 +57,15 @@ public record Presence(
     }
 
     /** The routers in a reply to {@code CLIENT LIST}. */
-    public static List<Presence> in(String clients) {
+    public static List<Presence> in(List<ClientEntry> clients) {
         List<Presence> plates = new ArrayList<>();
         Map<String, Long> silent = new LinkedHashMap<>();
-        for (Matcher name = NAME.matcher(clients); name.find(); ) {
+        for (ClientEntry client : clients) {
+            ClientName clientName = client.name();
+            Matcher name = NAME.matcher(clientName.owner());
+            if (!name.matches()) {
+                continue;
+            }
             if (name.group(2) != null) {
                 plates.add(new Presence(
                         name.group(1),
@@ -68,9 +75,8 @@ public record Presence(
                         name.group(5),
                         name.group(6) == null ? null : name.group(6).equals("writes"),
                         name.group(7) != null));
-            } else if (!name.group(1).startsWith(Nodes.MOVER)) {
-                silent.merge(
-                        name.group(1), name.group(8) == null ? 0 : Long.parseUnsignedLong(name.group(8)), Math::max);
+            } else if (!clientName.isMover()) {
+                silent.merge(clientName.owner(), clientName.hasVersion() ? clientName.version() : 0, Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));

@@ -102,8 +102,8 @@ public final class RouterPresence implements AutoCloseable {
                     List.copyOf(shown.entrySet()).get(Math.floorMod(seconds / LOOK_SECONDS, shown.size()));
             CompletableFuture<?> unused = next.getValue()
                     .line()
-                    .ask("CLIENT", "LIST")
-                    .thenAccept(clients -> disagreements.look(next.getKey(), Presence.in(clients.toString()), seconds));
+                    .clients()
+                    .thenAccept(clients -> disagreements.look(next.getKey(), Presence.in(clients), seconds));
         }
         if (seconds % (Objects.equals(writesStore, true) ? RIGHTS_SECONDS : LOOK_SECONDS) == 0 && !holds) {
             CompletionStage<?> unused = router.mayPublish()

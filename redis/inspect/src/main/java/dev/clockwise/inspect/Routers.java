@@ -6,6 +6,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param problems a line for each other node
  */
 public record Routers(List<Seen> seen, int answered, List<String> problems) {
-    private static final Pattern CONNECTION = Pattern.compile(" addr=(\\S+):\\d+ .* age=(\\d{1,10}) ");
 
     /** How a router stands to the document. Where its connections disagree, the later constant wins. */
     public enum State {
@@ -110,23 +108,22 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
     }
 
     /** The routers in a node's reply to {@code CLIENT LIST}, by their names. */
-    public static Map<String, Seen> in(String clients, Node node, Revision revision) {
+    public static Map<String, Seen> in(List<ClientEntry> clients, Node node, Revision revision) {
         // A router without a presence record reports its version by its newest connection.
         Map<String, Presence> byRouter = new HashMap<>();
         Presence.in(clients).forEach(plate -> byRouter.put(plate.router(), plate));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
         String role = Presence.role(revision.topology(), node);
         Map<String, Seen> routers = new HashMap<>();
-        for (String line : clients.lines().toList()) {
-            Matcher connection = CONNECTION.matcher(line);
-            for (Presence named : connection.find() ? Presence.in(line) : List.<Presence>of()) {
+        for (ClientEntry client : clients) {
+            for (Presence named : Presence.in(List.of(client))) {
                 Presence plate =
                         named.serves().equals(Presence.UNTOLD) ? byRouter.getOrDefault(named.router(), named) : named;
                 State state = state(plate, revision.version(), role);
-                Instant since = now.minusSeconds(Long.parseLong(connection.group(2)));
+                Instant since = now.minusSeconds(client.number("age"));
                 Seen router = new Seen(
                         plate.router(),
-                        connection.group(1),
+                        client.address().replaceFirst(":\\d+$", ""),
                         since,
                         1,
                         state == State.UNTOLD ? null : plate.version(),

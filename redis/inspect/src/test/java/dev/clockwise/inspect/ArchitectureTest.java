@@ -1,7 +1,9 @@
 package dev.clockwise.inspect;
 
 import dev.clockwise.testkit.ModuleArchitecture;
+import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The dependency rules of this module. */
 class ArchitectureTest extends ModuleArchitecture {
@@ -14,10 +16,16 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise",
                         "dev.clockwise.router..",
                         "dev.clockwise.topology..",
+                        "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "io.netty..",
                         "java..",
                         "org.jspecify.annotations",
                         "org.slf4j"));
+    }
+
+    @Test
+    void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
+        assertUsesSharedRedisClient();
     }
 }

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.testkit.ModuleArchitecture;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.planner",
                         "dev.clockwise.router..",
                         "dev.clockwise.topology..",
+                        "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "io.netty..",
                         "java.lang..",
@@ -41,8 +43,12 @@ class ArchitectureTest extends ModuleArchitecture {
         noClasses()
                 .should()
                 .accessClassesThat()
-                .haveNameMatching(
-                        ".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|InternalCommand)|io\\.netty\\.buffer\\..*")
+                .haveNameMatching(".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|OwnCall)|io\\.netty\\.buffer\\..*")
                 .check(classes);
+    }
+
+    @Test
+    void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
+        assertUsesSharedRedisClient();
     }
 }

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import dev.clockwise.testkit.ModuleArchitecture;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -73,5 +74,10 @@ class ArchitectureTest extends ModuleArchitecture {
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.netty.handler.codec.http", "io.prometheus.."))
                 .check(classes);
+    }
+
+    @Test
+    void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
+        assertUsesSharedRedisClient();
     }
 }

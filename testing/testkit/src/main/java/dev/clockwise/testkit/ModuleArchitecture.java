@@ -8,7 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +27,10 @@ import org.junit.jupiter.api.Test;
 public abstract class ModuleArchitecture {
 
     private static final String VAGUE = ".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)";
+
+    /** A pattern for a field of CLIENT LIST or INFO, or the string SCAN followed by COUNT in a constant pool. */
+    private static final Pattern PARSER_CONSTANT =
+            Pattern.compile("(?s)(id|addr|name)=\\(|(run_id|_version|memory):\\(|\\x04SCAN.*\\x05COUNT");
 
     /** The main classes of the module. */
     protected final JavaClasses classes;
@@ -81,6 +91,20 @@ public abstract class ModuleArchitecture {
             assertThat(classes.getPackage(name).isAnnotatedWith(NullMarked.class))
                     .as(name)
                     .isTrue();
+        }
+    }
+
+    /** Asserts that the module reads no socket itself, and has no constant that a second parser or scanner would need. */
+    protected final void assertUsesSharedRedisClient() throws IOException {
+        noClasses().should().callMethod(Socket.class, "getInputStream").check(classes);
+        for (JavaClass type : classes) {
+            try (InputStream file =
+                    type.getSource().orElseThrow().getUri().toURL().openStream()) {
+                String constants = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+                assertThat(PARSER_CONSTANT.matcher(constants).results().map(MatchResult::group))
+                        .as("%s must use dev.clockwise.wire.reply", type.getName())
+                        .isEmpty();
+            }
         }
     }
 

@@ -2,22 +2,16 @@ package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fence;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
-import dev.clockwise.wire.resp.ValueParser;
-import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. In the event loop it sends at once, and all commands of one turn leave together.
  */
-public final class AsyncNodeClient {
+public final class AsyncNodeClient implements NodeClient {
     private final Nodes nodes;
     private final Node node;
     private final Supplier<NodeConnection> connector;
@@ -48,41 +42,24 @@ public final class AsyncNodeClient {
         return "node " + node.quotedId() + " (" + Nodes.place(node) + ")";
     }
 
-    /** Sends a command. An error reply fails the result. */
-    public CompletableFuture<Value> ask(String... words) {
-        return ask(List.of(words), List.of());
-    }
-
-    /** The same with keys behind the words. */
-    public CompletableFuture<Value> ask(List<String> words, List<byte[]> keys) {
-        return send(Stream.concat(words.stream().map(InternalCommand::bytes), keys.stream())
-                        .toArray(byte[][]::new))
-                .thenApply(reply -> {
-                    if (reply instanceof Value.Error error) {
-                        throw refusal(words.get(0), error.text());
-                    }
-                    return reply;
-                });
-    }
-
-    /** Sends a command. An error reply is a {@link Value.Error}. The result fails only if the connection is lost. */
+    @Override
     public CompletableFuture<Value> send(byte[]... words) {
         byte[] command = words[0];
-        return nodes.inLoop(() -> {
-            NodeConnection open = connection();
-            CompletableFuture<Value> reply = new CompletableFuture<>();
-            open.send(new OwnCall(
-                    RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
-                    bytes -> reply.complete(ValueParser.parse(bytes)),
-                    failure -> {
-                        if (!open.isClosed()) {
-                            nodes.loop().execute(open::abort);
-                        }
-                        reply.completeExceptionally(MoveException.retryable(
-                                failed(new String(command, StandardCharsets.UTF_8), failure.error())));
-                    }));
-            return reply;
-        });
+        return nodes.inLoop(() -> NodeClient.over(connection()::send, failure -> abort(command, failure))
+                .send(words));
+    }
+
+    private MoveException abort(byte[] command, Failure failure) {
+        if (!isBroken()) {
+            nodes.loop().execute(connection()::abort);
+        }
+        return MoveException.retryable(failed(new String(command, StandardCharsets.UTF_8), failure.error()));
+    }
+
+    /** Returns a view that reports error replies as {@link Failed}, so that the steps of replication can classify them. */
+    @SuppressWarnings("UnnecessaryMethodReference") // the view must not inherit refusal()
+    public NodeClient withRawErrors() {
+        return this::send;
     }
 
     /** Sends commands as one pipeline, and returns the result of each as {@link #send} does. */
@@ -101,7 +78,8 @@ public final class AsyncNodeClient {
         return connection;
     }
 
-    private MoveException refusal(String command, String error) {
+    @Override
+    public MoveException refusal(String command, String error) {
         String why = failed(command, error);
         return error.matches("(BUSY|LOADING) .*") || error.contains("READONLY ")
                 ? MoveException.retryable(why)
@@ -114,29 +92,18 @@ public final class AsyncNodeClient {
 
     /** A field of {@code INFO}. */
     public CompletableFuture<String> field(String section, String name) {
-        return fields(section)
-                .thenApply(fields -> Optional.ofNullable(fields.get(name)).orElseThrow(this::noRedis));
-    }
-
-    /** The fields of a section of {@code INFO}. */
-    public CompletableFuture<Map<String, String>> fields(String section) {
-        return ask("INFO", section)
-                .thenApply(text -> text.toString()
-                        .lines()
-                        .map(line -> line.split(":", 2))
-                        .filter(parts -> parts.length == 2)
-                        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first)));
+        return info(section)
+                .thenApply(info -> Optional.ofNullable(info.fields().get(name)).orElseThrow(this::noRedis));
     }
 
     /** The fence of the server; negative if it has no true one. */
     public CompletableFuture<Long> fence() {
-        return send(Stream.of(Fence.reading()).map(InternalCommand::bytes).toArray(byte[][]::new))
-                .thenApply(reply -> {
-                    if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
-                        throw refusal("GETRANGE", error.text());
-                    }
-                    return Fence.versionOf(reply.toString());
-                });
+        return send(Fence.reading()).thenApply(reply -> {
+            if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
+                throw refusal("GETRANGE", error.text());
+            }
+            return Fence.versionOf(reply.toString());
+        });
     }
 
     /** Whether the fence has exactly this version, and was written since the server started. */
@@ -151,8 +118,8 @@ public final class AsyncNodeClient {
         String what = "raising the fence";
         return nodes.inLoop(() -> Fence.raise(connection(), version)).handle((fence, problem) -> {
             if (problem != null) {
-                InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
-                boolean refused = failed.wasAnswered() && problem.getCause() instanceof InternalCommand.Failed;
+                NodeClient.Failed failed = NodeClient.Failed.of(problem);
+                boolean refused = failed.wasAnswered() && problem.getCause() instanceof NodeClient.Failed;
                 throw refused ? refusal(what, failed.error()) : MoveException.retryable(failed(what, failed.error()));
             }
             if (fence > version) {

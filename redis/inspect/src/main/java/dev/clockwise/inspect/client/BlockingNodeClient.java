@@ -2,7 +2,14 @@ package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,13 +21,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** A blocking client of one node. Its methods wait, so no event loop may call them. They throw {@link MoveException}. */
+/** The blocking facade of {@link AsyncNodeClient}. No event loop may call it. It throws {@link MoveException}. */
 public final class BlockingNodeClient implements AutoCloseable {
-    /** A pattern for the last commands of monitors, Sentinels and subscribers, as {@code CLIENT LIST} notifies them. */
-    public static final String NO_KEYS = "NULL|auth|hello|ping|info|config|client|command|slowlog|latency|memory|dbsize"
-            + "|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe";
-
     /** So many keys go into one command. Other clients of the node wait for it. */
     public static final int BATCH = 250;
 
@@ -30,8 +34,8 @@ public final class BlockingNodeClient implements AutoCloseable {
     private final AsyncNodeClient line;
     private final long start = System.nanoTime();
     private final long nanos;
-    private String cursor = "0";
-    private boolean sawAll;
+    private final ScanCursor cursor = ScanCursor.ofKeys();
+    private Runnable afterClose = () -> {};
     private long seen;
 
     /** A client that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
@@ -39,6 +43,17 @@ public final class BlockingNodeClient implements AutoCloseable {
         this.node = node;
         this.line = nodes.line(node);
         this.nanos = nanos;
+    }
+
+    /** Returns a client with its own event loop, for a router or a server outside any fleet. The timeout applies to each command. */
+    public static BlockingNodeClient open(InetSocketAddress address, Duration timeout) {
+        NodeOptions options =
+                NodeOptions.of("client").withConnectTimeout(timeout).withReplyTimeout(timeout);
+        Node node = Node.of(NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort()));
+        Nodes nodes = Nodes.unnamed("clockwise-client", options);
+        BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE);
+        client.afterClose = nodes::close;
+        return client;
     }
 
     /** Does the same for several nodes at a time, so that a silent one does not hold up the others. */
@@ -59,21 +74,20 @@ public final class BlockingNodeClient implements AutoCloseable {
         return node;
     }
 
-    /** The reply to a command. */
-    public Value ask(String... words) {
-        return await(words[0], line.ask(List.of(words), List.of()));
+    /** Returns the reply to a {@linkplain Words#command command}, and throws if it is an error. */
+    public Value ask(Object... parts) {
+        return await(parts[0].toString(), line.ask(parts));
     }
 
-    /** The reply to a command on keys. */
-    public Value ask(String command, List<byte[]> keys) {
-        return await(command, line.ask(List.of(command), keys));
+    /** Returns the reply to a command, which may be a {@link Value.Error}. */
+    public Value send(Object... parts) {
+        return await(parts[0].toString(), line.send(Words.command(parts)));
     }
 
     /** Sends the command once for each key, in one pipeline. */
     public List<Value> askEach(String command, List<byte[]> keys) {
-        List<CompletableFuture<Value>> replies = keys.stream()
-                .map(key -> line.ask(List.of(command), List.of(key)))
-                .toList();
+        List<CompletableFuture<Value>> replies =
+                keys.stream().map(key -> line.ask(command, key)).toList();
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
@@ -84,13 +98,19 @@ public final class BlockingNodeClient implements AutoCloseable {
 
     /** Waits for a result of the connection. {@code command} names it in an error. */
     public <T> T await(String command, CompletableFuture<T> reply) {
+        long remaining = nanos - (System.nanoTime() - start);
+        return await(reply, remaining, () -> "node " + node.quotedId() + " did not answer " + command + " in time");
+    }
+
+    /** Waits for a result with a timeout of its own. */
+    public static <T> T await(CompletableFuture<T> reply, long timeoutNanos, Supplier<String> timeoutMessage) {
         try {
-            return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+            return reply.get(timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new MoveException(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
         } catch (TimeoutException e) {
-            throw new MoveException("node " + node.quotedId() + " did not answer " + command + " in time", e);
+            throw new MoveException(timeoutMessage.get(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MoveException("interrupted", e);
@@ -116,30 +136,29 @@ public final class BlockingNodeClient implements AutoCloseable {
     }
 
     /** The reply to {@code CLIENT LIST}. */
-    public String clients() {
-        return ask("CLIENT", "LIST").toString();
+    public List<ClientEntry> clients() {
+        return await("CLIENT", line.clients());
     }
 
     /** Whether {@link #nextKeys} has more to give within a budget of keys. */
     public boolean hasKeys(long budget) {
-        return !sawAll && seen < budget;
+        return cursor.hasNext() && seen < budget;
     }
 
     /** The next step of the walk over the node's keys. The fence is left out. */
     public List<byte[]> nextKeys() {
-        if (!(ask("SCAN", cursor, "COUNT", Integer.toString(BATCH)) instanceof Value.Values page
-                && page.values().size() == 2
-                && page.values().get(1) instanceof Value.Values found)) {
+        List<Value> page;
+        try {
+            page = cursor.advance(await("SCAN", line.ask(cursor.nextCommand(BATCH))));
+        } catch (IllegalArgumentException notAPage) {
             throw line.noRedis();
         }
         List<byte[]> keys = new ArrayList<>();
-        for (Value value : found.values()) {
+        for (Value value : page) {
             if (value instanceof Value.Text key && !ReservedKeys.has(key.bytes())) {
                 keys.add(key.bytes());
             }
         }
-        cursor = page.values().get(0).toString();
-        sawAll = cursor.equals("0");
         seen += keys.size();
         return keys;
     }
@@ -151,11 +170,12 @@ public final class BlockingNodeClient implements AutoCloseable {
 
     /** Whether the walk is over. */
     public boolean sawAll() {
-        return sawAll;
+        return !cursor.hasNext();
     }
 
     @Override
     public void close() {
         line.close();
+        afterClose.run();
     }
 }

@@ -13,9 +13,9 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.node.Role;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -36,9 +36,6 @@ import java.util.function.UnaryOperator;
 public final class Nodes implements AutoCloseable {
     /** The key of the fence. */
     public static final String FENCE = Fence.KEY;
-
-    /** How the names of connections begin that belong to no router. */
-    public static final String MOVER = Role.MOVER_NAME;
 
     private final EventLoop loop;
     private final BiFunction<Node, RedisProtocol, NodeConnection> connector;
@@ -61,7 +58,7 @@ public final class Nodes implements AutoCloseable {
      */
     public static Nodes under(
             long version, TopologySource source, Environment environment, UnaryOperator<NodeOptions> options) {
-        return under(version, source, environment, options, MOVER, () -> {});
+        return under(version, source, environment, options, ClientName.MOVER_PREFIX, () -> {});
     }
 
     private static Nodes under(
@@ -82,7 +79,7 @@ public final class Nodes implements AutoCloseable {
 
     /**
      * Nodes for a command, with an event loop of their own and without a store. Their names differ from those of a
-     * move, which have the process id right behind {@link #MOVER}.
+     * move, which have the process id right behind {@link ClientName#MOVER_PREFIX}.
      *
      * @throws IllegalArgumentException if a node has no Redis address
      */
@@ -92,7 +89,7 @@ public final class Nodes implements AutoCloseable {
                 new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
-            return under(version, source, loops, options, MOVER + "visit-", loops::close);
+            return under(version, source, loops, options, ClientName.MOVER_PREFIX + "visit-", loops::close);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -101,12 +98,24 @@ public final class Nodes implements AutoCloseable {
 
     /** Nodes of a Redis Cluster, with an event loop of their own. A cluster has no fence, so none is read. */
     public static Nodes unfenced(UnaryOperator<NodeOptions> options) {
-        NodeOptions chosen = options.apply(
-                NodeOptions.of(MOVER + "visit-" + ProcessHandle.current().pid()));
-        EventLoops loops = EventLoops.start("clockwise-mover", 1);
+        NodeOptions chosen = options.apply(NodeOptions.of(
+                ClientName.MOVER_PREFIX + "visit-" + ProcessHandle.current().pid()));
+        return withOwnLoop("clockwise-mover", chosen, UnaryOperator.identity());
+    }
+
+    /** Returns nodes with an event loop of their own, whose connections only log in: they have no name and obey no fence. */
+    static Nodes unnamed(String threadName, NodeOptions options) {
+        return withOwnLoop(threadName, options, protocol -> RedisProtocol.CONTROL);
+    }
+
+    private static Nodes withOwnLoop(String threadName, NodeOptions options, UnaryOperator<RedisProtocol> protocols) {
+        EventLoops loops = EventLoops.start(threadName, 1);
         EventLoop loop = loops.loops().get(0);
-        Dialer dialer = new Dialer(loops, loop, chosen, new ConcurrentHashMap<>(), Handshake.Step.NONE);
-        return new Nodes(loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> 0), loops::close);
+        Dialer dialer = new Dialer(loops, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        return new Nodes(
+                loop,
+                (node, protocol) -> NodeConnection.mover(node, protocols.apply(protocol), dialer, () -> 0),
+                loops::close);
     }
 
     /** Whether a move was under way at the version of this fence. That shows that a mover has been at the server. */

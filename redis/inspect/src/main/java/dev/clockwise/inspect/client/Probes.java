@@ -1,22 +1,14 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.wire.resp.Value;
-import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
@@ -26,37 +18,32 @@ import java.util.stream.Collectors;
  */
 public final class Probes implements AutoCloseable {
 
-    private final EventLoops loops = EventLoops.start("clockwise-probes", 1);
-    private final EventLoop loop = loops.loops().get(0);
-    private final Dialer dialer;
-    private final Map<Endpoint, NodeConnection> connections = new HashMap<>();
+    private final Nodes nodes;
+    private final Map<Endpoint, AsyncNodeClient> connections = new HashMap<>();
 
     /** No connection is opened yet. */
     public Probes(NodeOptions options) {
-        dialer = new Dialer(loops, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        nodes = Nodes.unnamed("clockwise-probes", options);
     }
 
-    /** The reply to a command. It fails if that is an error, or does not come. */
-    public CompletableFuture<Value> ask(Node node, String... words) {
-        return CompletableFuture.completedFuture(node)
-                .thenComposeAsync(any -> InternalCommand.send(connection(node), words), loop);
+    /** Returns a client of a node. */
+    public NodeClient to(Node node) {
+        return words -> CompletableFuture.completedFuture(node)
+                .thenComposeAsync(any -> connection(node).send(words), loop());
     }
 
-    private NodeConnection connection(Node node) {
+    private AsyncNodeClient connection(Node node) {
         return connections.compute(
-                Endpoint.of(node),
-                (endpoint, known) -> known == null || known.isClosed()
-                        ? NodeConnection.exclusive(node, RedisProtocol.CONTROL, dialer, any -> 0, id -> {})
-                        : known);
+                Endpoint.of(node), (endpoint, known) -> known == null || known.isBroken() ? nodes.line(node) : known);
     }
 
     /** Closes the connections to all other nodes. */
-    public void keepOnly(Collection<Node> nodes) {
-        Set<Endpoint> wanted = nodes.stream().map(Endpoint::of).collect(Collectors.toSet());
-        loop.execute(() -> {
+    public void keepOnly(Collection<Node> kept) {
+        Set<Endpoint> wanted = kept.stream().map(Endpoint::of).collect(Collectors.toSet());
+        loop().execute(() -> {
             Map.copyOf(connections).forEach((endpoint, connection) -> {
                 if (!wanted.contains(endpoint)) {
-                    connection.abort();
+                    connection.close();
                     connections.remove(endpoint);
                 }
             });
@@ -65,11 +52,11 @@ public final class Probes implements AutoCloseable {
 
     /** Its thread. */
     public ScheduledExecutorService loop() {
-        return loop;
+        return nodes.loop();
     }
 
     @Override
     public void close() {
-        loops.close();
+        nodes.close();
     }
 }

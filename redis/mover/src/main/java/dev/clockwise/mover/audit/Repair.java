@@ -6,8 +6,8 @@ import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.audit.Audit.Server;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.Incarnation;
-import dev.clockwise.router.replication.Link;
 import dev.clockwise.router.replication.Refill;
 import dev.clockwise.router.replication.StepException;
 import java.util.List;
@@ -108,8 +108,8 @@ public final class Repair {
         }
     }
 
-    private Link link(Holder holder) {
-        return servers.apply(holder).client.line()::send;
+    private NodeClient link(Holder holder) {
+        return servers.apply(holder).client.line().withRawErrors();
     }
 
     private <T> void await(Supplier<CompletableFuture<T>> step) {

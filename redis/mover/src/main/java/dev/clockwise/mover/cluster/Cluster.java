@@ -1,8 +1,7 @@
 package dev.clockwise.mover.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.cluster.ClusterAddress;
@@ -13,6 +12,8 @@ import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.Collection;
@@ -21,18 +22,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -179,7 +176,7 @@ public final class Cluster {
         servers.stream()
                 .filter(server -> !answers.containsKey(server) && !silent.containsKey(server))
                 .distinct()
-                .forEach(server -> replies.put(server, send(server, words("CLUSTER NODES"))));
+                .forEach(server -> replies.put(server, client(server).send(words("CLUSTER NODES"))));
         replies.forEach((server, reply) -> {
             try {
                 String text = checked(server, "CLUSTER NODES", await(server, reply, REPLY_SECONDS))
@@ -198,22 +195,9 @@ public final class Cluster {
         lines.clear();
     }
 
-    /** The words of a command, which spaces separate. */
-    static List<byte[]> words(String command) {
-        return Stream.of(command.split(" ", -1))
-                .map(word -> word.getBytes(UTF_8))
-                .toList();
-    }
-
-    /** The same with one more word, of any bytes. */
-    static List<byte[]> words(String command, Value last) {
-        return Stream.concat(words(command).stream(), Stream.of(bytes(last))).toList();
-    }
-
-    static byte[] bytes(Value text) {
-        return text instanceof Value.Text known
-                ? known.bytes()
-                : text.toString().getBytes(UTF_8);
+    /** Encodes a command whose words are separated by spaces. */
+    static byte[][] words(String command) {
+        return Words.command(List.of(command.split(" ", -1)));
     }
 
     /** The reply to a command. An error reply is thrown. */
@@ -231,21 +215,17 @@ public final class Cluster {
     }
 
     /** The reply to a command, which may be an error. */
-    Value attempt(String server, List<byte[]> command) {
+    Value attempt(String server, byte[][] command) {
         return attempt(server, command, REPLY_SECONDS);
     }
 
-    Value attempt(String server, List<byte[]> command, int replySeconds) {
-        return await(server, send(server, command), replySeconds);
+    Value attempt(String server, byte[][] command, int replySeconds) {
+        return await(server, client(server).send(command), replySeconds);
     }
 
     /** The same for several commands in one pipeline. */
-    List<Value> tryAll(String server, List<List<byte[]>> commands) {
-        List<CompletableFuture<Value>> replies = client(server)
-                .sendAll(commands.stream()
-                        .map(command -> command.toArray(byte[][]::new))
-                        .toList());
-        return replies.stream()
+    List<Value> tryAll(String server, List<byte[][]> commands) {
+        return client(server).sendAll(commands).stream()
                 .map(reply -> await(server, reply, REPLY_SECONDS))
                 .toList();
     }
@@ -264,13 +244,8 @@ public final class Cluster {
     }
 
     /** The fields of a reply such as that of {@code INFO}. */
-    Map<String, String> fields(String server, String command) {
-        return ask(server, command)
-                .toString()
-                .lines()
-                .map(line -> line.split(":", 2))
-                .filter(parts -> parts.length == 2)
-                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));
+    InfoReply info(String server, String command) {
+        return InfoReply.parse(ask(server, command).toString());
     }
 
     /** Sends commands to a server with a database selected, and then selects database 0 again. */
@@ -318,16 +293,7 @@ public final class Cluster {
 
     /** An array of names and values by turns. */
     static Map<String, Value> map(Value reply) {
-        Map<String, Value> map = new HashMap<>();
-        List<Value> parts = list(reply);
-        for (int i = 0; i + 1 < parts.size(); i += 2) {
-            map.put(parts.get(i).toString(), parts.get(i + 1));
-        }
-        return map;
-    }
-
-    private CompletableFuture<Value> send(String server, List<byte[]> command) {
-        return client(server).send(command.toArray(byte[][]::new));
+        return Words.mapOf(list(reply));
     }
 
     private AsyncNodeClient client(String server) {
@@ -343,18 +309,15 @@ public final class Cluster {
     }
 
     private Value await(String server, CompletableFuture<Value> reply, int seconds) {
-        String why;
         try {
-            return reply.get(seconds, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            why = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
-        } catch (TimeoutException e) {
-            why = server + " does not answer";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MoveException("interrupted", e);
+            return BlockingNodeClient.await(
+                    reply, TimeUnit.SECONDS.toNanos(seconds), () -> server + " does not answer");
+        } catch (MoveException e) {
+            if (e.getCause() instanceof InterruptedException) {
+                throw e;
+            }
+            Optional.ofNullable(lines.remove(server)).ifPresent(AsyncNodeClient::close);
+            throw MoveException.retryable(String.valueOf(e.getMessage()));
         }
-        Optional.ofNullable(lines.remove(server)).ifPresent(AsyncNodeClient::close);
-        throw MoveException.retryable(why);
     }
 }

@@ -3,10 +3,11 @@ package dev.clockwise.mover.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.node.Backoff;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.HashSet;
@@ -52,7 +53,7 @@ public final class ClusterMover {
             @Nullable String problem) {}
 
     /** The maximum is low because a failover hides the moved keys of an open slot until the next round. */
-    private static final Backoff ROUND_BACKOFF = new Backoff(25, 400);
+    private static final Backoff ROUND_BACKOFF = Backoff.ofMillis(25, 400);
 
     private final Cluster cluster;
     private final Listener listener;
@@ -221,7 +222,7 @@ public final class ClusterMover {
                 .filter(ClusterMember::isPrimary)
                 .orElseThrow(() -> MoveException.retryable(
                         transfer.target() + " shall get slots, but is no primary that answers"));
-        if (!"ok".equals(cluster.fields(target.server(), "CLUSTER INFO").get("cluster_state"))) {
+        if (!"ok".equals(cluster.info(target.server(), "CLUSTER INFO").text("cluster_state"))) {
             throw MoveException.retryable(target.server() + " reports that the cluster is down");
         }
         copyFunctions(source, target);
@@ -261,7 +262,7 @@ public final class ClusterMover {
                 .forEach(code -> Cluster.checked(
                         target.server(),
                         "FUNCTION LOAD",
-                        cluster.attempt(target.server(), Cluster.words("FUNCTION LOAD", code))));
+                        cluster.attempt(target.server(), Words.command("FUNCTION", "LOAD", code))));
     }
 
     private Map<String, Value> libraries(ClusterMember node) {

@@ -1,8 +1,7 @@
 package dev.clockwise.mover.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,16 +12,12 @@ import java.util.function.Supplier;
 /** One numbered database of a node. A slot of Valkey 9 spans all databases, but commands see only the selected one. */
 record Database(Cluster cluster, String server, int index) {
 
-    private static final byte[] MEMORY = "MEMORY".getBytes(UTF_8);
-    private static final byte[] USAGE = "USAGE".getBytes(UTF_8);
-    private static final byte[] SAMPLES = "SAMPLES".getBytes(UTF_8);
-
     /** A key and its memory usage. */
     record SizedKey(Value name, long bytes) {}
 
     /** Returns the databases of a server that hold keys. */
     static List<Database> inUse(Cluster cluster, String server) {
-        return cluster.fields(server, "INFO keyspace").keySet().stream()
+        return cluster.info(server, "INFO keyspace").fields().keySet().stream()
                 .filter(name -> name.matches("db\\d+"))
                 .sorted()
                 .map(name -> new Database(cluster, server, Integer.parseInt(name.substring(2))))
@@ -54,11 +49,10 @@ record Database(Cluster cluster, String server, int index) {
     /** Measures keys by this many elements of each, or by all with 0. A key that is gone has size 0. */
     List<SizedKey> measure(List<Value> keys, int samples) {
         List<SizedKey> sized = new ArrayList<>();
-        byte[] sampleCount = Integer.toString(samples).getBytes(UTF_8);
         for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH) {
-            List<List<byte[]>> commands =
+            List<byte[][]> commands =
                     keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH)).stream()
-                            .map(key -> List.of(MEMORY, USAGE, Cluster.bytes(key), SAMPLES, sampleCount))
+                            .map(key -> Words.command("MEMORY", "USAGE", key, "SAMPLES", samples))
                             .toList();
             for (Value reply : selected(() -> cluster.tryAll(server, commands))) {
                 if (reply instanceof Value.Error error && error.text().matches("NOPERM.* to access.*")) {
@@ -71,7 +65,7 @@ record Database(Cluster cluster, String server, int index) {
     }
 
     String type(Value key) {
-        return selected(() -> cluster.attempt(server, Cluster.words("TYPE", key)))
+        return selected(() -> cluster.attempt(server, Words.command("TYPE", key)))
                 .toString();
     }
 

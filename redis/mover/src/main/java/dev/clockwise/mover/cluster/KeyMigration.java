@@ -5,10 +5,10 @@ import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Moves slots key by key, by {@code CLUSTER SETSLOT} and {@code MIGRATE}, and closes slots that were left open. */
@@ -62,8 +62,11 @@ final class KeyMigration {
             sender.probe(database, keys);
             bytes += keys.stream().mapToLong(SizedKey::bytes).sum();
         }
-        Map<String, String> memory = bytes == 0 ? Map.of() : cluster.fields(target.server(), "INFO memory");
-        if ("noeviction".equals(memory.get("maxmemory_policy"))) {
+        if (bytes == 0) {
+            return;
+        }
+        InfoReply memory = cluster.info(target.server(), "INFO memory");
+        if ("noeviction".equals(memory.text("maxmemory_policy"))) {
             SlotPreflight.room(target.server(), memory, bytes).ifPresent(finding -> {
                 throw new MoveException("slot " + slot + " cannot move: " + finding.text());
             });
@@ -72,11 +75,10 @@ final class KeyMigration {
 
     /** A target that has not heard of the source's epoch would take a lower one. The cluster would then undo the move, and lose the keys. */
     private void requireEpoch(ClusterMember source, ClusterMember target) {
-        long needed =
-                Long.parseLong(cluster.fields(source.server(), "CLUSTER INFO").getOrDefault("cluster_my_epoch", "0"));
-        Map<String, String> known = cluster.fields(target.server(), "CLUSTER INFO");
-        if (Long.parseLong(known.getOrDefault("cluster_current_epoch", "0")) < needed
-                || Long.toString(needed).equals(known.get("cluster_my_epoch"))) {
+        long needed = cluster.info(source.server(), "CLUSTER INFO").number("cluster_my_epoch");
+        InfoReply known = cluster.info(target.server(), "CLUSTER INFO");
+        if (known.number("cluster_current_epoch") < needed
+                || Long.toString(needed).equals(known.text("cluster_my_epoch"))) {
             throw MoveException.retryable(target.server() + " has not caught up with the epoch of " + source.server());
         }
     }

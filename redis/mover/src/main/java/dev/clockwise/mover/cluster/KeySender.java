@@ -1,15 +1,13 @@
 package dev.clockwise.mover.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +76,7 @@ final class KeySender {
         for (SizedKey key :
                 keys.stream().sorted(Comparator.comparingLong(SizedKey::bytes)).toList()) {
             if (!probed || isLarge(key)) {
-                Value reply = migrate(database, List.of(key), " COPY");
+                Value reply = migrate(database, List.of(key), "COPY");
                 if (reply.toString().contains("MOVED ")) {
                     probed = true;
                 } else {
@@ -104,8 +102,8 @@ final class KeySender {
 
     private void sendBatch(Database database, List<SizedKey> keys) {
         // A command that waits at a stopped source may run after its failover. Without REPLACE it overwrites nothing.
-        Value reply = migrate(database, keys, "");
-        check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, " REPLACE") : reply, keys.get(0), true);
+        Value reply = migrate(database, keys);
+        check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, "REPLACE") : reply, keys.get(0), true);
     }
 
     private void check(Value reply, SizedKey key, boolean slotIsOpen) {
@@ -125,10 +123,10 @@ final class KeySender {
         Cluster.checked(source.server(), "MIGRATE to " + target.server(), reply);
     }
 
-    private Value migrate(Database database, List<SizedKey> keys, String option) {
+    private Value migrate(Database database, List<SizedKey> keys, String... options) {
         int replySeconds = isLarge(keys.get(0)) ? Cluster.MAX_REPLY_SECONDS : Cluster.REPLY_SECONDS;
         for (int i = 0; ; i++) {
-            List<byte[]> command = command(ports.get(i), database, keys, option);
+            byte[][] command = command(ports.get(i), database, keys, options);
             Value reply = database.selected(() -> cluster.attempt(source.server(), command, replySeconds));
             if (reply.toString().matches("(?s)OK|ERR Target instance replied.*")) {
                 ports = List.of(ports.get(i));
@@ -139,17 +137,14 @@ final class KeySender {
         }
     }
 
-    private List<byte[]> command(String port, Database database, List<SizedKey> keys, String option) {
-        // The word between the two spaces is the empty key, which stands for KEYS.
-        List<byte[]> command = new ArrayList<>(
-                Cluster.words("MIGRATE " + host + " " + port + "  " + database.index() + " " + timeoutMillis + option));
+    private byte[][] command(String port, Database database, List<SizedKey> keys, String... options) {
         NodeAddress address = NodeAddress.of(cluster.address().node(target.server()));
-        if (address.password() != null) {
-            Stream.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password())
-                    .forEach(word -> command.add(word.getBytes(UTF_8)));
-        }
-        command.addAll(Cluster.words("KEYS"));
-        keys.forEach(key -> command.add(Cluster.bytes(key.name())));
-        return command;
+        List<String> login = address.password() == null
+                ? List.of()
+                : List.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password());
+        List<Value> names = keys.stream().map(SizedKey::name).toList();
+        // The empty key stands for KEYS.
+        return Words.command(
+                "MIGRATE", host, port, "", database.index(), timeoutMillis, List.of(options), login, "KEYS", names);
     }
 }

@@ -1,24 +1,24 @@
 package dev.clockwise.mover.cluster;
 
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /**
  * Keeps two movers of one cluster apart. Each names its connections first, and then lists those of the primaries. So at least
  * one of two sees the other, and a mover that dies leaves no lock behind.
  */
 final class OtherMovers {
-    private static final String MOVING = Nodes.MOVER + "slots-";
+    private static final String MOVING = ClientName.MOVER_PREFIX + "slots-";
     private static final String CANCELLING = MOVING + "cancel-";
-    private static final Pattern CLIENT = Pattern.compile("(?m)^id=(\\d+) addr=(\\S+) .*? name=(" + MOVING + "\\S+)");
 
     private final Cluster cluster;
     private final String name;
 
     /** A connection of another mover. */
-    record Client(String server, String id, String address, boolean cancels) {}
+    record Client(String server, long id, String address, boolean cancels) {}
 
     OtherMovers(Cluster cluster, boolean cancels) {
         this.cluster = cluster;
@@ -27,17 +27,17 @@ final class OtherMovers {
     }
 
     List<Client> at(List<String> servers) {
-        return servers.stream()
-                .flatMap(server -> CLIENT.matcher(
-                                cluster.ask(server, "CLIENT LIST TYPE normal").toString())
-                        .results()
-                        .filter(client -> !client.group(3).equals(name))
-                        .map(client -> new Client(
-                                server,
-                                client.group(1),
-                                client.group(2),
-                                client.group(3).startsWith(CANCELLING))))
-                .toList();
+        List<Client> others = new ArrayList<>();
+        for (String server : servers) {
+            String list = cluster.ask(server, "CLIENT LIST TYPE normal").toString();
+            for (ClientEntry client : ClientEntry.parseList(list)) {
+                String owner = client.name().owner();
+                if (owner.startsWith(MOVING) && !owner.equals(name)) {
+                    others.add(new Client(server, client.id(), client.address(), owner.startsWith(CANCELLING)));
+                }
+            }
+        }
+        return others;
     }
 
     /** For movers whose machine has died. One that lives connects again, sees this one, and ends. */

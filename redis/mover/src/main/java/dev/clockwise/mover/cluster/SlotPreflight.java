@@ -5,6 +5,8 @@ import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,7 +84,7 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
             version(cluster, transfer).ifPresent(findings::add);
         }
         gains.forEach((target, bytes) ->
-                room(target, cluster.fields(target, "INFO memory"), bytes).ifPresent(findings::add));
+                room(target, cluster.info(target, "INFO memory"), bytes).ifPresent(findings::add));
         big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
         findings.sort(Comparator.comparing(Finding::level));
         return new SlotPreflight(
@@ -126,7 +128,7 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
         LongSummaryStatistics small = new LongSummaryStatistics();
         for (SizedKey key : database.measure(keys, ELEMENT_SAMPLES)) {
             if (key.bytes() > BigKey.BYTES) {
-                big.add(new BigKey(Cluster.bytes(key.name()), database.type(key.name()), 0, key.bytes(), true));
+                big.add(new BigKey(Words.word(key.name()), database.type(key.name()), 0, key.bytes(), true));
                 bigBytes += key.bytes();
             } else {
                 small.accept(key.bytes());
@@ -150,9 +152,9 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
     }
 
     /** Compares a gain with the target's {@code INFO memory}. Redis imports past its limit, and then evicts. */
-    static Optional<Finding> room(String target, Map<String, String> memory, long bytes) {
-        long limit = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
-        long free = Math.max(0, limit - Long.parseLong(memory.getOrDefault("used_memory", "0")));
+    static Optional<Finding> room(String target, InfoReply memory, long bytes) {
+        long limit = memory.number("maxmemory");
+        long free = Math.max(0, limit - memory.number("used_memory"));
         // MEMORY USAGE leaves out the server's own tables.
         return limit == 0 || bytes + bytes / 4 <= free
                 ? Optional.empty()
@@ -182,10 +184,7 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
     }
 
     private static String version(Cluster cluster, String server) {
-        Map<String, String> info = cluster.fields(server, "INFO server");
-        return info.containsKey("valkey_version")
-                ? "Valkey " + info.get("valkey_version")
-                : "Redis " + info.get("redis_version");
+        return cluster.info(server, "INFO server").product();
     }
 
     private static int[] numbers(String version) {

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.cluster;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.node.Backoff;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * sleeps, so the mover follows a failover without delay.
  */
 final class TransferRetries {
-    private static final Backoff BACKOFF = new Backoff(1_000, 16_000);
+    private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 16_000);
 
     private record Failure(int count, long retryAtNanos, MoveException cause) {}
 

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.bytesOf;
-import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.wire.reply.Words.bytesOf;
+import static dev.clockwise.wire.reply.Words.listOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.Node;
@@ -154,7 +154,7 @@ final class Changes {
     }
 
     private CompletableFuture<Void> readCounters() {
-        return tracking.section("commandstats").thenAccept(now -> counters = new TreeMap<>(now));
+        return tracking.info("commandstats").thenAccept(now -> counters = new TreeMap<>(now.fields()));
     }
 
     private List<String> counted(List<String> prefixes) {

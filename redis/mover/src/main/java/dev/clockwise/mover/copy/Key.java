@@ -1,11 +1,12 @@
 package dev.clockwise.mover.copy;
 
+import dev.clockwise.wire.reply.Words;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The name of a key: any bytes. It is comparable, so that names with one hash code do not slow a map down. */
-final class Key implements Comparable<Key> {
+final class Key implements Comparable<Key>, Words.Binary {
     private static final int SHOWN = 80;
 
     /** What a key costs in a set, beside its bytes. */
@@ -19,7 +20,8 @@ final class Key implements Comparable<Key> {
         this.hash = Arrays.hashCode(bytes);
     }
 
-    byte[] bytes() {
+    @Override
+    public byte[] bytes() {
         return bytes;
     }
 

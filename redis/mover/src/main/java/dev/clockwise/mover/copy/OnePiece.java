@@ -1,6 +1,6 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.wire.reply.Words.command;
 
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.wire.resp.Value;

@@ -1,12 +1,14 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
-import static dev.clockwise.mover.copy.Words.listOf;
-import static dev.clockwise.mover.copy.Words.numberOf;
-import static dev.clockwise.mover.copy.Words.word;
+import static dev.clockwise.wire.reply.Words.command;
+import static dev.clockwise.wire.reply.Words.listOf;
+import static dev.clockwise.wire.reply.Words.numberOf;
+import static dev.clockwise.wire.reply.Words.word;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +64,8 @@ abstract class Pieces {
 
     /** Asks about the key. If it is gone or has another type now, the pieces are torn and the reply is nothing. */
     final CompletableFuture<Value> ask(Object... parts) {
-        return server.send(command(parts)).thenApply(reply -> unlessTorn(parts[0].toString(), reply));
+        String name = new String(word(parts[0]), StandardCharsets.UTF_8);
+        return server.send(command(parts)).thenApply(reply -> unlessTorn(name, reply));
     }
 
     final Value unlessTorn(String name, Value reply) {
@@ -193,7 +196,7 @@ abstract class Pieces {
     private static final class ByCursor extends Pieces {
         private final boolean set;
         private final long ahead;
-        private String cursor = "0";
+        private final ScanCursor cursor;
         private boolean fieldsCanExpire = true;
         private long firstExpiry = Long.MAX_VALUE;
 
@@ -201,17 +204,17 @@ abstract class Pieces {
             super(server, size);
             this.set = size.type().equals("set");
             this.ahead = ahead;
+            this.cursor = ScanCursor.ofElements(set ? "SSCAN" : "HSCAN", size.key());
         }
 
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
-            return ask(set ? "SSCAN" : "HSCAN", key, cursor, "COUNT", elements).thenCompose(page -> {
+            return ask((Object[]) cursor.nextCommand(elements)).thenCompose(page -> {
                 if (isTorn()) {
                     return completedFuture(List.of());
                 }
-                cursor = listOf(page).get(0).toString();
-                endIf(cursor.equals("0"));
-                List<Value> found = listOf(listOf(page).get(1));
+                List<Value> found = cursor.advance(page);
+                endIf(!cursor.hasNext());
                 if (set) {
                     found.forEach(content::add);
                     return completedFuture(adding("SADD", found));

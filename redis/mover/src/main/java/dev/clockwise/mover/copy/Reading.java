@@ -1,8 +1,8 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.listOf;
-import static dev.clockwise.mover.copy.Words.numberOf;
-import static dev.clockwise.mover.copy.Words.word;
+import static dev.clockwise.wire.reply.Words.listOf;
+import static dev.clockwise.wire.reply.Words.numberOf;
+import static dev.clockwise.wire.reply.Words.word;
 
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;

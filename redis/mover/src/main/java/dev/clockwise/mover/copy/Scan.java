@@ -1,10 +1,10 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.bytesOf;
-import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.wire.reply.Words.bytesOf;
 
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,8 +14,7 @@ final class Scan {
 
     private final Server server;
     private final BatchSizer budget;
-    private String cursor = "0";
-    private boolean more = true;
+    private final ScanCursor cursor = ScanCursor.ofKeys();
     private long seen;
 
     Scan(Nodes nodes, Server server, Throttle throttle) {
@@ -24,7 +23,7 @@ final class Scan {
     }
 
     boolean hasMore() {
-        return more;
+        return cursor.hasNext();
     }
 
     long seen() {
@@ -33,16 +32,13 @@ final class Scan {
 
     /** Reads one page. A key costs about a microsecond. */
     CompletableFuture<Void> next(Consumer<byte[]> keys) {
-        return budget.spend(micros -> server.ask("SCAN", cursor, "COUNT", micros))
-                .thenAccept(page -> {
-                    cursor = listOf(page).get(0).toString();
-                    more = !cursor.equals("0");
-                    for (Value key : listOf(listOf(page).get(1))) {
-                        seen++;
-                        if (!ReservedKeys.has(bytesOf(key))) {
-                            keys.accept(bytesOf(key));
-                        }
-                    }
-                });
+        return budget.spend(micros -> server.ask(cursor.nextCommand(micros))).thenAccept(page -> {
+            for (Value key : cursor.advance(page)) {
+                seen++;
+                if (!ReservedKeys.has(bytesOf(key))) {
+                    keys.accept(bytesOf(key));
+                }
+            }
+        });
     }
 }

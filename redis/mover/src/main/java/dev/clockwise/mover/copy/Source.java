@@ -4,7 +4,7 @@ import static dev.clockwise.mover.copy.Steps.done;
 import static dev.clockwise.mover.copy.Steps.oneByOne;
 import static dev.clockwise.mover.copy.Steps.repeatWhile;
 import static dev.clockwise.mover.copy.Steps.sideBySide;
-import static dev.clockwise.mover.copy.Words.numberOf;
+import static dev.clockwise.wire.reply.Words.numberOf;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
@@ -103,10 +103,10 @@ final class Source {
     CompletableFuture<Void> open() {
         server.keepAlive(shared.nodes());
         return changes.track(shared.nodes())
-                .thenCompose(on -> server.ask("DBSIZE").thenAcceptBoth(server.section("memory"), (keys, memory) -> {
+                .thenCompose(on -> server.ask("DBSIZE").thenAcceptBoth(server.info("memory"), (keys, memory) -> {
                     size = numberOf(keys);
-                    cache = !memory.getOrDefault("maxmemory", "0").equals("0")
-                            && memory.getOrDefault("maxmemory_policy", "").startsWith("allkeys-");
+                    cache = memory.number("maxmemory") != 0
+                            && memory.text("maxmemory_policy").startsWith("allkeys-");
                 }))
                 .thenCompose(known -> sideBySide(
                         shared.targets().values(),

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
-import static dev.clockwise.mover.copy.Words.fieldsOf;
-import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.wire.reply.Words.command;
+import static dev.clockwise.wire.reply.Words.fieldsOf;
+import static dev.clockwise.wire.reply.Words.listOf;
 
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;

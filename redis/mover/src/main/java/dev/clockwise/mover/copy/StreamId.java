@@ -1,6 +1,6 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.wire.reply.Words.listOf;
 
 import dev.clockwise.wire.resp.Value;
 

@@ -2,9 +2,10 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Steps.done;
 import static dev.clockwise.mover.copy.Steps.oneByOne;
-import static dev.clockwise.mover.copy.Words.fieldsOf;
-import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.wire.reply.Words.fieldsOf;
+import static dev.clockwise.wire.reply.Words.listOf;
 
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Comparator;

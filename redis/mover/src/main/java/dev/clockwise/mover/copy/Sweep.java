@@ -1,7 +1,7 @@
 package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Steps.repeatWhile;
-import static dev.clockwise.mover.copy.Words.numberOf;
+import static dev.clockwise.wire.reply.Words.numberOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Steps.sideBySide;
-import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.wire.reply.Words.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.Node;
@@ -42,9 +42,8 @@ final class Target {
         tracking.keepAlive(nodes);
         mayEvict = fromCaches;
         return tracking.ask("CLIENT", "TRACKING", "ON", "OPTIN")
-                .thenCompose(on -> server.section("server"))
-                .thenAccept(
-                        info -> before7 = info.getOrDefault("redis_version", "").startsWith("6."))
+                .thenCompose(on -> server.info("server"))
+                .thenAccept(info -> before7 = info.text("redis_version").startsWith("6."))
                 .thenCompose(known -> evictions())
                 .thenAccept(count -> evictedBefore = count);
     }
@@ -144,7 +143,7 @@ final class Target {
     }
 
     private CompletableFuture<Long> evictions() {
-        return server.section("stats").thenApply(stats -> Long.parseLong(stats.getOrDefault("evicted_keys", "0")));
+        return server.info("stats").thenApply(stats -> stats.number("evicted_keys"));
     }
 
     long evicted() {

@@ -2,8 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,8 +52,8 @@ final class Durability {
 
     /** A server that refuses to report may take snapshots. */
     private static CompletableFuture<Kind> kind(AsyncNodeClient line) {
-        return line.fields("persistence")
-                .thenCompose(fields -> fields.getOrDefault("aof_enabled", "").equals("1")
+        return line.info("persistence")
+                .thenCompose(fields -> fields.text("aof_enabled").equals("1")
                         ? CompletableFuture.completedFuture(Kind.LOG)
                         : line.ask("CONFIG", "GET", "save")
                                 .handle((reply, refused) ->
@@ -64,8 +64,7 @@ final class Durability {
 
     /** A snapshot that runs already does not count: it may lack a part of the copy. */
     private void snapshot(AsyncNodeClient target) {
-        byte[] save = "BGSAVE".getBytes(StandardCharsets.UTF_8);
-        while (waits.await(target.send(save)) instanceof Value.Error error) {
+        while (waits.await(target.send(Words.command("BGSAVE"))) instanceof Value.Error error) {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
                 String refusal =
                         "node " + target.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";

@@ -4,7 +4,8 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.topology.text.Wording;
-import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,16 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Shuts out the connections that act under an older version: first the fence, then the list, then the kills. */
 final class FenceBarrier {
-    /** Subscriptions and presence records have other names. They carry no keys. */
-    private static final Pattern NAMED =
-            Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,19}) ", Pattern.MULTILINE);
-
     private static final int LISTED = 3;
     private static final String WHY_BEHIND =
             "it is suspended, cannot reach the store, or follows another copy of the file";
@@ -33,11 +28,7 @@ final class FenceBarrier {
     private final MoveOptions options;
 
     /** A connection of a router or a mover, as the server of {@code line} lists it. */
-    private record Client(AsyncNodeClient line, String id, String name, long version) {
-        boolean isRouter() {
-            return !name.startsWith(Nodes.MOVER);
-        }
-    }
+    private record Client(AsyncNodeClient line, long id, String name, long version, boolean isRouter) {}
 
     FenceBarrier(Job job, Servers servers) {
         this.servers = servers;
@@ -207,12 +198,15 @@ final class FenceBarrier {
     }
 
     private List<Client> list(List<AsyncNodeClient> lines) {
-        List<Value> lists = waits.each(lines, line -> line.ask("CLIENT", "LIST"));
+        List<List<ClientEntry>> lists = waits.each(lines, AsyncNodeClient::clients);
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
-            for (Matcher found = NAMED.matcher(lists.get(i).toString()); found.find(); ) {
-                clients.add(new Client(
-                        lines.get(i), found.group(1), found.group(2), Long.parseUnsignedLong(found.group(3))));
+            for (ClientEntry entry : lists.get(i)) {
+                ClientName name = entry.name();
+                // Subscriptions and presence records have no version. They carry no keys.
+                if (name.hasVersion()) {
+                    clients.add(new Client(lines.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));
+                }
             }
         }
         return clients;

@@ -2,11 +2,11 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.node.Backoff;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.Refill;
 import dev.clockwise.topology.document.KeyShares;
@@ -33,7 +33,7 @@ final class Recovery {
     private static final int MAX_ATTEMPTS = 8;
 
     /** Routers that publish during a recovery get this long to finish promoting the nodes. */
-    private static final Backoff RETRY_BACKOFF = new Backoff(1_000, 4_000);
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 4_000);
 
     /** Routers hold the writes for so long before their primaries change. */
     private static final Duration HOLD = Duration.ofMillis(200);

@@ -7,6 +7,8 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +29,7 @@ public record Remover(Node node, String address, String process) {
     private static final int RECENT = 4;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Pattern CLIENT = Pattern.compile(" addr=(\\S+) .*? name=" + Nodes.MOVER + "(\\d+)");
+    private static final Pattern PROCESS = Pattern.compile(ClientName.MOVER_PREFIX + "(\\d+)");
 
     /** Looks for one at the nodes of a coming topology. A node that does not answer shows none. */
     public static Optional<Remover> at(Topology coming, TopologySource source) {
@@ -41,9 +43,11 @@ public record Remover(Node node, String address, String process) {
         try (Nodes nodes = Nodes.open(List.of(), present.version(), options -> options)) {
             BlockingNodeClient.each(coming.nodes(), node -> {
                 try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, PATIENCE.toNanos())) {
-                    Matcher client = CLIENT.matcher(visit.clients());
-                    if (client.find()) {
-                        found.add(new Remover(node, client.group(1), client.group(2)));
+                    for (ClientEntry client : visit.clients()) {
+                        Matcher process = PROCESS.matcher(client.name().owner());
+                        if (process.lookingAt()) {
+                            found.add(new Remover(node, client.address(), process.group(1)));
+                        }
                     }
                 } catch (MoveException ignored) {
                     // A dead node must not keep anybody from changing the topology.

@@ -53,7 +53,7 @@ final class Replicas {
                         line -> inLoop(
                                 AsyncNodeClient.name(line.node()) + " failed: ",
                                 () -> Incarnation.claim(
-                                        line::send,
+                                        line.withRawErrors(),
                                         published.getOrDefault(MovingKeys.server(line.node()), ""),
                                         job.environment().random())));
         Map<String, Incarnation> byServer = new HashMap<>();
@@ -69,7 +69,7 @@ final class Replicas {
         for (int tries = 0; tries < ROUTER_POLLS; tries++) {
             AsyncNodeClient line = servers.sources().get(0);
             outdated = job.waits()
-                    .await(inLoop("", () -> RouterList.at(line::send)))
+                    .await(inLoop("", () -> RouterList.at(line.withRawErrors())))
                     .outdated();
             if (outdated.isEmpty()) {
                 return;
@@ -84,7 +84,7 @@ final class Replicas {
     void refill(Membership under, Refill.OnLoss onLoss) {
         Refill refill = new Refill(
                 under,
-                holder -> servers.to(holder.node())::send,
+                holder -> servers.to(holder.node()).withRawErrors(),
                 new ThrottledPace(servers.nodes(), job.options().throttle()),
                 onLoss);
         // The refill scans each server as a target, and then as a source.
@@ -117,7 +117,10 @@ final class Replicas {
         job.waits()
                 .each(
                         under.holders().stream().filter(Holder::takesWrites).toList(),
-                        holder -> inLoop("", () -> Incarnation.verify(servers.to(holder.node())::send, under, holder)));
+                        holder -> inLoop(
+                                "",
+                                () -> Incarnation.verify(
+                                        servers.to(holder.node()).withRawErrors(), under, holder)));
     }
 
     private <T> CompletableFuture<T> inLoop(String subject, Supplier<CompletableFuture<T>> step) {

@@ -11,7 +11,7 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
-import java.nio.charset.StandardCharsets;
+import dev.clockwise.wire.reply.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * One connection to each server of a move. They are opened at the beginning and stay open: the fence of the hold lets no new connection
@@ -121,9 +120,7 @@ final class Servers implements AutoCloseable {
 
     /** Marks the end of the copy among each server's keyspace notifications. A refusal is ignored: the pre-flight names it. */
     void announceSwitch(long hold) {
-        byte[][] words = Stream.of("PUBLISH", Notifications.SWITCH_CHANNEL, Long.toString(hold))
-                .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                .toArray(byte[][]::new);
+        byte[][] words = Words.command("PUBLISH", Notifications.SWITCH_CHANNEL, hold);
         job.waits().each(all(), line -> line.send(words));
     }
 

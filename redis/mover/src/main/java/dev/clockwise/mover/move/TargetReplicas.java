@@ -2,9 +2,9 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,27 +17,27 @@ final class TargetReplicas {
 
     private final Job job;
     private final List<AsyncNodeClient> targets;
-    private final List<Map<String, String>> before;
+    private final List<InfoReply> before;
 
     /** Counts the replicas. A copy can overflow a replica's output buffer, and then its primary lists it no more. */
     TargetReplicas(Job job, List<AsyncNodeClient> targets) {
         this.job = job;
         this.targets = targets;
-        before = job.waits().each(targets, line -> line.fields("replication"));
+        before = job.waits().each(targets, line -> line.info("replication"));
     }
 
     /** Returns when each target has as many replicas as before, and they have all that it has now. */
     void await() {
         Waits waits = job.waits();
-        List<Map<String, String>> first = waits.each(targets, line -> line.fields("replication"));
+        List<InfoReply> first = waits.each(targets, line -> line.info("replication"));
         long start = waits.nanoTime();
         for (int i = 0; i < targets.size(); i++) {
             AsyncNodeClient target = targets.get(i);
-            int expected = connected(before.get(i));
-            long written = Long.parseLong(first.get(i).getOrDefault("master_repl_offset", "0"));
+            long expected = connected(before.get(i));
+            long written = first.get(i).number("master_repl_offset");
             for (String late = late(first.get(i), written, expected);
                     !late.isEmpty();
-                    late = late(waits.await(target.fields("replication")), written, expected)) {
+                    late = late(waits.await(target.info("replication")), written, expected)) {
                 if (waits.since(start).compareTo(PATIENCE) > 0) {
                     giveUp(
                             job,
@@ -57,13 +57,13 @@ final class TargetReplicas {
         job.tally().note(problem);
     }
 
-    private static int connected(Map<String, String> info) {
-        return Integer.parseInt(info.getOrDefault("connected_slaves", "0"));
+    private static long connected(InfoReply info) {
+        return info.number("connected_slaves");
     }
 
     /** Names a replica that has not acknowledged this offset; empty if there is none. */
-    private static String late(Map<String, String> info, long offset, int expected) {
-        for (String field : info.values()) {
+    private static String late(InfoReply info, long offset, long expected) {
+        for (String field : info.fields().values()) {
             Matcher replica = REPLICA.matcher(field);
             if (replica.matches()
                     && !(replica.group(3).equals("online") && Long.parseLong(replica.group(4)) >= offset)) {

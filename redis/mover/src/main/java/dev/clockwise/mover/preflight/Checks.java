@@ -89,7 +89,7 @@ final class Checks {
         if (!server.text("role").equals("master")) {
             add(REFUSED, "replica", server + " is a replica: give it the address of a primary");
         }
-        List<String> databases = server.fields().keySet().stream()
+        List<String> databases = server.info().fields().keySet().stream()
                 .filter(field -> field.matches("db[1-9][0-9]*"))
                 .sorted()
                 .map(database -> database + " (" + Wording.plural(server.number(database), "key") + ")")

@@ -65,7 +65,7 @@ final class KeySample {
 
     private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
         List<CompletableFuture<Value>> sizes = keys.stream()
-                .map(key -> client.line().ask(List.of("MEMORY", "USAGE"), List.of(key)))
+                .map(key -> client.line().ask("MEMORY", "USAGE", key))
                 .toList();
         return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> sizes.stream().map(CompletableFuture::join).toList());

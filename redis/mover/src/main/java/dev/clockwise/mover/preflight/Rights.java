@@ -72,7 +72,7 @@ record Rights(
     }
 
     private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {
-        return client.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem));
+        return client.line().ask(List.of(command.split(" ", -1))).handle((queued, problem) -> String.valueOf(problem));
     }
 
     private static boolean isAllowed(CompletableFuture<String> answer) {

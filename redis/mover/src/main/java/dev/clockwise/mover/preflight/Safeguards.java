@@ -49,9 +49,8 @@ final class Safeguards {
                     server
                             + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
         }
-        List<String> hidden = INFO_FIELDS.stream()
-                .filter(field -> !server.fields().containsKey(field))
-                .toList();
+        List<String> hidden =
+                INFO_FIELDS.stream().filter(field -> !server.info().has(field)).toList();
         if (!hidden.isEmpty()) {
             unchecked(server + " leaves " + String.join(", ", hidden) + " out of INFO: check these settings yourself");
         }

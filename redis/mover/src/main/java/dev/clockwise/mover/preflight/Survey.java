@@ -8,9 +8,10 @@ import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one server says before a move.
  *
- * @param fields those of {@code INFO}
+ * @param info its reply to {@code INFO}
  * @param saves whether it writes its keys to disk; null if it does not report
  * @param dumpFormat the version of its {@code DUMP} format; 0 if it is unknown, or the keys have no replicas
  * @param rights the commands of a move that it refuses
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Survey(
         Node node,
-        Map<String, String> fields,
+        InfoReply info,
         @Nullable Boolean saves,
         int dumpFormat,
         Rights rights,
@@ -34,26 +35,27 @@ record Survey(
         List<String> strangers,
         KeySample keys) {
 
-    private static final Pattern CLIENT =
-            Pattern.compile(" addr=(\\S+) .* name=(\\S*) .* flags=(\\S+) .* cmd=([^ |]+)");
     private static final Pattern OURS = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
-    private static final Pattern NO_KEYS = Pattern.compile(BlockingNodeClient.NO_KEYS);
+
+    /** The last commands of monitors, Sentinels and subscribers, as {@code CLIENT LIST} shows them. */
+    private static final Pattern NO_KEYS = Pattern.compile("NULL|auth|hello|ping|info|config|client|command|slowlog"
+            + "|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
 
     static Survey of(BlockingNodeClient visit, Revision present, MovingKeys moving, Sides sides, boolean allKeys) {
         boolean takes =
                 sides.targets().stream().map(MovingKeys::server).anyMatch(MovingKeys.server(visit.node())::equals);
-        Map<String, String> fields = visit.await("INFO", visit.line().fields("default"));
+        InfoReply info = visit.await("INFO", visit.line().info("default"));
         Rights rights = Rights.of(visit, takes, moving.isReplicated());
-        KeySample keys = new KeySample(visit, moving, sides, number(fields, "db0"));
-        String clients = "";
-        if (rights.missing().isEmpty() && number(fields, "cluster_enabled") == 0) {
+        KeySample keys = new KeySample(visit, moving, sides, info.number("db0"));
+        List<ClientEntry> clients = List.of();
+        if (rights.missing().isEmpty() && info.number("cluster_enabled") == 0) {
             clients = visit.clients();
-            keys.take(number(fields, "used_memory_dataset"), allKeys);
+            keys.take(info.number("used_memory_dataset"), allKeys);
         }
         return new Survey(
                 visit.node(),
-                fields,
-                saves(visit, fields),
+                info,
+                saves(visit, info),
                 moving.isReplicated() ? dumpFormat(visit) : 0,
                 rights,
                 List.copyOf(Routers.in(clients, visit.node(), present).values()),
@@ -61,9 +63,9 @@ record Survey(
                 keys);
     }
 
-    private static @Nullable Boolean saves(BlockingNodeClient visit, Map<String, String> fields) {
+    private static @Nullable Boolean saves(BlockingNodeClient visit, InfoReply info) {
         try {
-            return number(fields, "aof_enabled") == 1
+            return info.number("aof_enabled") == 1
                     || visit.ask("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
         } catch (MoveException managedServer) {
             return null;
@@ -81,28 +83,23 @@ record Survey(
         }
     }
 
-    private static List<String> strangers(String clients) {
-        return CLIENT.matcher(clients)
-                .results()
-                .filter(client -> !OURS.matcher(client.group(2)).matches())
-                .filter(client -> !client.group(3).matches(".*[SM].*")) // replication
-                .filter(client -> !NO_KEYS.matcher(client.group(4)).matches())
-                .map(client -> client.group(1) + " (" + client.group(4) + ")")
+    private static List<String> strangers(List<ClientEntry> clients) {
+        return clients.stream()
+                .filter(client -> !client.command().isEmpty())
+                .filter(client -> !OURS.matcher(client.name().toString()).matches())
+                .filter(client -> !client.hasFlag('S') && !client.hasFlag('M')) // replication
+                .filter(client -> !NO_KEYS.matcher(client.command()).matches())
+                .map(client -> client.address() + " (" + client.command() + ")")
                 .toList();
     }
 
     /** The first number in a field; 0 if there is none. */
     long number(String field) {
-        return number(fields, field);
-    }
-
-    private static long number(Map<String, String> fields, String field) {
-        Matcher digits = Pattern.compile("[0-9]{1,18}").matcher(fields.getOrDefault(field, ""));
-        return digits.find() ? Long.parseLong(digits.group()) : 0;
+        return info.number(field);
     }
 
     String text(String field) {
-        return fields.getOrDefault(field, "");
+        return info.text(field);
     }
 
     /** Whether it writes its keys to disk, or does not report. */
@@ -120,9 +117,7 @@ record Survey(
     }
 
     String version() {
-        return fields.containsKey("valkey_version")
-                ? "Valkey " + text("valkey_version")
-                : "Redis " + text("redis_version");
+        return info.product();
     }
 
     /** Whether it surely reads the other's {@code DUMP}. Valkey calls itself Redis 7.2, and has its own format from 9 on. */

@@ -1,11 +1,12 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.wire.reply.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.wire.reply.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

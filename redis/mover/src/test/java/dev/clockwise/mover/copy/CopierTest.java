@@ -1,7 +1,7 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
-import static dev.clockwise.mover.copy.Words.word;
+import static dev.clockwise.wire.reply.Words.command;
+import static dev.clockwise.wire.reply.Words.word;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

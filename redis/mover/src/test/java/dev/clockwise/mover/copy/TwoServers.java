@@ -1,6 +1,6 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.wire.reply.Words.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -33,6 +33,7 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.store.Store;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -473,7 +474,7 @@ class MoverTest {
         try (TestClient stopped = named(0, "stopped/0123abcd,version:0");
                 TestClient slow =
                         named(2, "slow/0123abcd,version:" + (source.current().version() + 1));
-                TestClient earlier = named(2, Nodes.MOVER + "7/0123abcd,version:0");
+                TestClient earlier = named(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
                 TestClient plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 TestClient subscriber = named(0, "stopped/0123abcd")) {
             assertThat(assertEnds(End.MOVED, move(three)).notes())

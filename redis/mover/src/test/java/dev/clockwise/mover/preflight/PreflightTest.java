@@ -18,6 +18,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -355,7 +356,7 @@ class PreflightTest {
         }
         return new Survey(
                 node,
-                fields,
+                new InfoReply(fields),
                 null,
                 format,
                 new Rights(true, List.of(), List.of(), true, true, true),

@@ -1,11 +1,11 @@
 package dev.clockwise.mover.simulation;
 
-import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientName;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -98,7 +98,7 @@ final class Program implements Environment {
     /** The usual options, with a name that is the same in each JVM. */
     NodeOptions named(NodeOptions usual) {
         return new NodeOptions(
-                (isMover() ? Nodes.MOVER : "") + name + "/00000000",
+                (isMover() ? ClientName.MOVER_PREFIX : "") + name + "/00000000",
                 usual.connectTimeout(),
                 usual.replyTimeout(),
                 usual.firstBackoff(),

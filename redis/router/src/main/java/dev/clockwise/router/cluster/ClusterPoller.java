@@ -5,8 +5,8 @@ import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
@@ -40,10 +40,12 @@ final class ClusterPoller {
         }
         CompletableFuture<EndpointType> type = knownType != null
                 ? CompletableFuture.completedFuture(knownType)
-                : InternalCommand.send(connection, "CLUSTER", "SLOTS")
+                : NodeClient.over(connection)
+                        .ask("CLUSTER", "SLOTS")
                         .thenApply(slots -> EndpointType.of(slots, NodeAddress.of(node)))
                         .exceptionally(forbidden -> EndpointType.fallback(NodeAddress.of(node)));
-        return InternalCommand.send(connection, "CLUSTER", "NODES")
+        return NodeClient.over(connection)
+                .ask("CLUSTER", "NODES")
                 .thenCombine(type, (reply, endpointType) -> address.parseView(server, reply.toString(), endpointType));
     }
 
@@ -68,7 +70,7 @@ final class ClusterPoller {
         if (problem.getCause() instanceof IllegalArgumentException unreadable) {
             return server + ": " + unreadable.getMessage();
         }
-        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+        NodeClient.Failed failed = NodeClient.Failed.of(problem);
         String error = failed.error();
         if (!failed.wasAnswered()) {
             int cause = error.indexOf('(');

@@ -1,14 +1,14 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,8 +85,7 @@ public final class Fence {
 
     private static String checkDigits(String facts) {
         try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-1").digest(InternalCommand.bytes(facts)), 0, 4);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(Words.word(facts)), 0, 4);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Java offers no SHA-1", e);
         }
@@ -104,26 +103,21 @@ public final class Fence {
         }
         return connection
                 .connectNow()
-                .thenCompose(greeted -> new Raising(
-                                words -> InternalCommand.send(connection, words),
-                                fencing::storedVersion,
-                                connection.runId())
-                        .to(version));
+                .thenCompose(
+                        greeted -> new Raising(NodeClient.over(connection), fencing::storedVersion, connection.runId())
+                                .to(version));
     }
 
     /** What is needed to raise the fence of one server. */
-    record Raising(
-            Function<String[], CompletableFuture<Value>> server,
-            Supplier<CompletableFuture<Long>> store,
-            String runId) {
+    record Raising(NodeClient server, Supplier<CompletableFuture<Long>> store, String runId) {
 
         CompletableFuture<Long> to(long version) {
             return to(version, "", MOST_CLAIMS);
         }
 
         private CompletableFuture<Long> to(long version, String claim, int claimsLeft) {
-            String[] words = {"EVAL", RAISE, "1", KEY, text(version, runId), claim};
-            return server.apply(words).thenApply(Fence::textOf).thenCompose(found -> {
+            byte[][] words = Words.command("EVAL", RAISE, 1, KEY, text(version, runId), claim);
+            return server.ask(words).thenApply(Fence::textOf).thenCompose(found -> {
                 long fence = versionOf(found);
                 if (fence >= version) {
                     return CompletableFuture.completedFuture(fence);
@@ -137,13 +131,13 @@ public final class Fence {
     }
 
     /** The command that reads it. A forged value may be huge, so only its beginning is read. */
-    public static String[] reading() {
-        return new String[] {"GETRANGE", KEY, "0", "99"};
+    public static byte[][] reading() {
+        return Words.command("GETRANGE", KEY, "0", "99");
     }
 
     /** The command that writes another value, if the fence is still as expected. */
-    static String[] replacing(String expected, String value) {
-        return new String[] {"EVAL", REPLACE, "1", KEY, expected, value};
+    static byte[][] replacing(String expected, String value) {
+        return Words.command("EVAL", REPLACE, "1", KEY, expected, value);
     }
 
     /** The text of a reply; empty if it has none. */

@@ -2,9 +2,8 @@ package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.Role;
-import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +28,11 @@ final class FenceCheck {
     static void obey(Fencing fencing, Handshake handshake) {
         CompletableFuture<?> unused = read(fencing, handshake).whenComplete((check, problem) -> {
             if (handshake.isClusterNode()
-                    || (problem != null
-                            && InternalCommand.Failed.of(problem).error().startsWith("MOVED "))) {
+                    || (problem != null && NodeClient.Failed.of(problem).error().startsWith("MOVED "))) {
                 handshake.refuse(
                         "it is a node of a Redis Cluster: use cluster://" + handshake.address() + " as the topology");
             } else if (problem != null) {
-                refuse(handshake, InternalCommand.Failed.of(problem));
+                refuse(handshake, NodeClient.Failed.of(problem));
             } else if (handshake.role() == Role.ONLOOKER) {
                 handshake.accept();
             } else if (check.isOfThisRun()) {
@@ -77,7 +75,7 @@ final class FenceCheck {
             return lowerTo(newest);
         }
         // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
-        return ask(handshake, Fence.replacing(found, "")).thenCompose(after -> {
+        return handshake.client().ask(Fence.replacing(found, "")).thenCompose(after -> {
             if (!Fence.textOf(after).isEmpty()) {
                 return CompletableFuture.completedFuture(stored);
             }
@@ -91,12 +89,12 @@ final class FenceCheck {
      * that comes after the list must change the fence for its hold.
      */
     private CompletableFuture<Long> lowerTo(long version) {
-        return ask(handshake, new String[] {"CLIENT", "LIST", "TYPE", "normal"}).thenCompose(clients -> {
-            if (Fence.textOf(clients).contains(" name=" + Role.MOVER_NAME)) {
+        return handshake.client().clients("TYPE", "normal").thenCompose(clients -> {
+            if (clients.stream().anyMatch(client -> client.name().isMover())) {
                 return CompletableFuture.completedFuture(fence);
             }
             String lower = Fence.text(version, handshake.runId());
-            return ask(handshake, Fence.replacing(found, lower)).thenApply(after -> {
+            return handshake.client().ask(Fence.replacing(found, lower)).thenApply(after -> {
                 if (Fence.textOf(after).equals(lower)) {
                     warnForged();
                 }
@@ -106,19 +104,15 @@ final class FenceCheck {
     }
 
     private static CompletableFuture<FenceCheck> read(Fencing fencing, Handshake handshake) {
-        return ask(handshake, Fence.reading()).handle((reply, problem) -> {
-            if (problem != null && !InternalCommand.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
-                throw InternalCommand.Failed.of(problem);
+        return handshake.client().ask(Fence.reading()).handle((reply, problem) -> {
+            if (problem != null && !NodeClient.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
+                throw NodeClient.Failed.of(problem);
             }
             return new FenceCheck(fencing, handshake, problem == null ? Fence.textOf(reply) : "no string");
         });
     }
 
-    private static CompletableFuture<Value> ask(Handshake handshake, String[] words) {
-        return InternalCommand.send(handshake::send, InternalCommand.frame(words));
-    }
-
-    private static void refuse(Handshake handshake, InternalCommand.Failed failed) {
+    private static void refuse(Handshake handshake, NodeClient.Failed failed) {
         if (!failed.wasAnswered()) {
             return; // the connection reports why it was lost
         }
@@ -180,10 +174,10 @@ final class FenceCheck {
         if (isForged()) {
             warnForged();
         }
-        return new Fence.Raising(words -> ask(handshake, words), fencing::storedVersion, handshake.runId())
+        return new Fence.Raising(handshake.client(), fencing::storedVersion, handshake.runId())
                 .to(stored)
                 .handle((raised, problem) -> {
-                    if (problem != null && problem.getCause() instanceof InternalCommand.Failed failed) {
+                    if (problem != null && problem.getCause() instanceof NodeClient.Failed failed) {
                         warnUnwritten(failed);
                     }
                     return stored;
@@ -200,7 +194,7 @@ final class FenceCheck {
         }
     }
 
-    private void warnUnwritten(InternalCommand.Failed failed) {
+    private void warnUnwritten(NodeClient.Failed failed) {
         if (failed.wasAnswered() && fencing.isNews(handshake, failed.error())) {
             LOG.warn(
                     "the fence at {} cannot be written ({}), so each new connection asks the store: allow +eval +time +set on {}",

@@ -1,6 +1,6 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.wire.reply.Words;
 import java.util.Arrays;
 import java.util.List;
 
@@ -19,8 +19,7 @@ public final class ReservedKeys {
             REPLICATION + ":floors",
             REPLICATION + ":scratch");
 
-    private static final byte[][] NAMES =
-            ALL.stream().map(InternalCommand::bytes).toArray(byte[][]::new);
+    private static final byte[][] NAMES = ALL.stream().map(Words::word).toArray(byte[][]::new);
 
     private ReservedKeys() {}
 

@@ -3,7 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,19 +20,18 @@ record ClusterHandshake(ClusterFeed cluster) implements Handshake.Step {
             handshake.refuse(ClusterFeed.REPLACED);
             return;
         }
-        CompletableFuture<?> unused = InternalCommand.send(handshake::send, InternalCommand.frame("CLUSTER", "MYID"))
-                .whenComplete((id, problem) -> {
-                    if (problem != null) {
-                        onFailure(handshake, InternalCommand.Failed.of(problem));
-                    } else if (cluster.hasNodeId(id.toString())) {
-                        handshake.accept();
-                    } else {
-                        handshake.refuse(FOREIGN);
-                    }
-                });
+        CompletableFuture<?> unused = handshake.client().ask("CLUSTER", "MYID").whenComplete((id, problem) -> {
+            if (problem != null) {
+                onFailure(handshake, NodeClient.Failed.of(problem));
+            } else if (cluster.hasNodeId(id.toString())) {
+                handshake.accept();
+            } else {
+                handshake.refuse(FOREIGN);
+            }
+        });
     }
 
-    private static void onFailure(Handshake handshake, InternalCommand.Failed failed) {
+    private static void onFailure(Handshake handshake, NodeClient.Failed failed) {
         String error = failed.error();
         if (!failed.wasAnswered()) {
             return; // the connection reports why it was lost

@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import io.netty.util.concurrent.Future;
@@ -74,7 +73,7 @@ final class HealthChecks implements AutoCloseable {
 
     private Call ping(Node node) {
         return new OwnCall(
-                InternalCommand.frame("PING"),
+                OwnCall.encode("PING"),
                 reply -> {
                     String text = reply.toString(StandardCharsets.UTF_8);
                     boolean good = text.equals("+PONG\r\n") || text.startsWith("-BUSY ");

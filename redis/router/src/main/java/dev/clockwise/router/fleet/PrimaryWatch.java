@@ -3,10 +3,11 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeObserver;
+import dev.clockwise.wire.reply.InfoReply;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -35,8 +36,9 @@ final class PrimaryWatch {
 
     /** Refuses a replica, and compares run ids. A name may lead to the old primary for a while after a failover. */
     void greet(Handshake handshake) {
-        CompletableFuture<?> unused = InternalCommand.send(
-                        handshake::send, InternalCommand.frame("INFO", "replication"))
+        CompletableFuture<?> unused = handshake
+                .client()
+                .info("replication")
                 .thenAccept(info -> {
                     if (isReplica(info)) {
                         handshake.refuse(REPLICA);
@@ -62,8 +64,8 @@ final class PrimaryWatch {
         }
     }
 
-    private static boolean isReplica(Object info) {
-        return info.toString().contains("role:slave");
+    private static boolean isReplica(InfoReply info) {
+        return info.text("role").equals("slave");
     }
 
     /**
@@ -75,13 +77,13 @@ final class PrimaryWatch {
         Node node = connection.node();
         if (connection.isReady() && asked.add(Endpoint.of(node))) {
             String run = connection.runId();
-            CompletableFuture<?> unused = InternalCommand.send(connection, "INFO", "replication")
+            CompletableFuture<?> unused = NodeClient.over(connection)
+                    .info("replication")
                     .whenComplete((info, problem) -> {
                         asked.remove(Endpoint.of(node));
                         if (problem == null
                                 ? isReplica(info)
-                                : refusedWrite
-                                        && InternalCommand.Failed.of(problem).wasAnswered()) {
+                                : refusedWrite && NodeClient.Failed.of(problem).wasAnswered()) {
                             disconnect(node, REPLICA, each -> each.runId().equals(run));
                         }
                     });

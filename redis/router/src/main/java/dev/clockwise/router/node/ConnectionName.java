@@ -1,5 +1,8 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.wire.reply.ClientName;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -36,7 +39,7 @@ final class ConnectionName {
             return prefix;
         }
         reported = version;
-        return prefix + ",version:" + version;
+        return new ClientName(prefix, version).toString();
     }
 
     /** The version that was sent last. */
@@ -59,12 +62,12 @@ final class ConnectionName {
     /** The call that reports a new version. */
     Call change(long version) {
         long before = reported;
-        Consumer<String> done = reply -> {
-            if (reply.startsWith("-BUSY ")) {
+        Consumer<ByteBuf> done = reply -> {
+            if (reply.toString(StandardCharsets.UTF_8).startsWith("-BUSY ")) {
                 reported = Math.min(reported, before);
                 retryLater.run();
             }
         };
-        return OwnCall.text(done, "CLIENT", "SETNAME", report(version));
+        return new OwnCall(OwnCall.encode("CLIENT", "SETNAME", report(version)), done, failure -> {});
     }
 }

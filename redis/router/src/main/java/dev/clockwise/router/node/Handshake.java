@@ -1,10 +1,12 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.resp.Value;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class Handshake {
     /** The run id of a server that does not report it. */
     public static final String UNKNOWN_RUN = "unknown";
-
-    private static final Pattern CLIENT_INFO = Pattern.compile("\\bid=([0-9]{1,18}) addr=(\\S+) ");
-    private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
 
     /** Decides whether a channel may serve. Its calls follow those of the login. */
     public interface Step {
@@ -45,7 +44,7 @@ public final class Handshake {
 
     private final NodeAddress address;
     private final ConnectionName name;
-    private final Consumer<Call> channel;
+    private final NodeClient client;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private @Nullable ConnectionId id;
     private String runId = UNKNOWN_RUN;
@@ -54,7 +53,7 @@ public final class Handshake {
     Handshake(NodeAddress address, ConnectionName name, Consumer<Call> channel) {
         this.address = address;
         this.name = name;
-        this.channel = channel;
+        this.client = NodeClient.over(channel);
     }
 
     /** Sends all calls at once. The channel's name gets {@code version}. */
@@ -77,36 +76,39 @@ public final class Handshake {
         return result;
     }
 
-    private void ask(Consumer<String> then, String... words) {
-        send(OwnCall.text(then, words));
+    /** Ignores a missing reply, because the connection reports why it was lost. */
+    private void ask(Consumer<Value> then, Object... words) {
+        CompletableFuture<?> unused = client.send(Words.command(words)).thenAccept(then);
     }
 
-    private void refuseIfError(String reply) {
-        if (reply.startsWith("-")) {
+    private void refuseIfError(Value reply) {
+        if (reply instanceof Value.Error error) {
             // A server that is no Redis may repeat what it was sent.
             String password = address.password();
-            String text = reply.substring(1);
+            String text = error.text();
             refuse(Failure.shown(password == null ? text : text.replace(password, "(the password)")));
         }
     }
 
-    private void endIfBusy(String reply) {
-        if (reply.startsWith("-BUSY ")) {
+    private void endIfBusy(Value reply) {
+        if (reply instanceof Value.Error error && error.text().startsWith("BUSY ")) {
             busy();
         }
     }
 
-    private void noteRun(String reply) {
+    private void noteRun(Value reply) {
         endIfBusy(reply);
-        clusterNode = reply.contains("_mode:cluster");
-        Matcher line = RUN_ID.matcher(reply);
-        runId = line.find() ? line.group(1) : runId;
+        InfoReply info = InfoReply.parse(reply.toString());
+        clusterNode = info.text("redis_mode").equals("cluster")
+                || info.text("server_mode").equals("cluster");
+        runId = info.runId().orElse(runId);
     }
 
-    private void identify(String reply) {
+    private void identify(Value reply) {
         endIfBusy(reply);
-        Matcher line = CLIENT_INFO.matcher(reply);
-        id = line.find() ? new ConnectionId(Long.parseLong(line.group(1)), line.group(2), runId) : null;
+        for (ClientEntry self : ClientEntry.parseList(reply.toString())) {
+            id = new ConnectionId(self.id(), self.address(), runId);
+        }
     }
 
     /** The channel may serve. */
@@ -134,9 +136,9 @@ public final class Handshake {
         return result.isDone();
     }
 
-    /** Sends a call before all that wait. */
-    public void send(Call call) {
-        channel.accept(call);
+    /** Returns a client whose commands are sent before all waiting calls. */
+    public NodeClient client() {
+        return client;
     }
 
     /** Where the node is. */

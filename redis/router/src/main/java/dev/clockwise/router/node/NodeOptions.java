@@ -34,8 +34,6 @@ public record NodeOptions(
         Limits limits,
         @Nullable SslContext tls) {
 
-    private static final int MOST_DOUBLINGS = 20;
-
     /** Which start of the program this is: another than any before it. */
     private static final String INCARNATION = UUID.randomUUID().toString().substring(0, 8);
 
@@ -90,8 +88,7 @@ public record NodeOptions(
 
     /** How long to wait after so many failures in a row before the next connect, in nanoseconds. */
     long backoffNanos(int failures, RandomGenerator random) {
-        int doublings = Math.min(failures - 1, MOST_DOUBLINGS);
-        long wait = Math.min(longestBackoff.toNanos(), firstBackoff.toNanos() << doublings);
+        long wait = new Backoff(firstBackoff, longestBackoff).delayNanos(failures);
         return wait - random.nextLong(wait / 2 + 1);
     }
 }

@@ -1,7 +1,9 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.function.Consumer;
 
 /**
@@ -30,12 +32,10 @@ public final class OwnCall extends Call {
         this.onFailure = onFailure;
     }
 
-    /** A call whose reply is wanted as text. A failure is ignored: the connection reports why it was lost. */
-    static OwnCall text(Consumer<String> then, String... words) {
-        return new OwnCall(
-                InternalCommand.frame(words),
-                reply -> then.accept(reply.toString(StandardCharsets.UTF_8)),
-                failure -> {});
+    /** Encodes a command as a frame, which the caller owns. */
+    public static ByteBuf encode(String... words) {
+        return RequestReader.request(ByteBufAllocator.DEFAULT, Words.command((Object[]) words))
+                .frame();
     }
 
     @Override

@@ -12,8 +12,5 @@ public enum Role {
     /** It acts only under its own version. Behind a fence it stops. */
     MOVER,
     /** It only listens or looks, as a subscription does. So its name has no version, and it passes every fence. */
-    ONLOOKER;
-
-    /** How the names of a mover's connections begin. */
-    public static final String MOVER_NAME = "clockwise:mover:";
+    ONLOOKER
 }

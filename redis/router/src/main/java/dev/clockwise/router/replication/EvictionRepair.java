@@ -3,7 +3,9 @@ package dev.clockwise.router.replication;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -27,7 +29,7 @@ final class EvictionRepair {
 
     /** Begins the repair of a server. If a step fails, the next poll begins it again. */
     void start(Membership under, Holder holder) {
-        byte[] wanted = NodeScript.text(HexFormat.of().toHexDigits(loop.random().nextLong()));
+        byte[] wanted = Words.word(HexFormat.of().toHexDigits(loop.random().nextLong()));
         CompletableFuture<?> unused = NodeScript.call(link(holder), "mark", under, holder, List.of(wanted))
                 .thenAccept(reply -> {
                     // Any other reply means that another router has restored the state meanwhile.
@@ -54,7 +56,7 @@ final class EvictionRepair {
         }
     }
 
-    private Link link(Holder holder) {
-        return Link.over(loop.to(holder.node())::send);
+    private NodeClient link(Holder holder) {
+        return NodeClient.over(loop.to(holder.node()));
     }
 }

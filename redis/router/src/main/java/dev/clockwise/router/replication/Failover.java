@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -138,7 +139,7 @@ final class Failover {
         } else if (!confirming) {
             confirming = true;
             CompletableFuture<?> unused = RouterList.at(
-                            Link.over(loop.to(witness.get().node())::send))
+                            NodeClient.over(loop.to(witness.get().node())))
                     .thenAccept(routers -> decide(under, down, majority, routers))
                     .whenComplete((done, problem) -> {
                         loop.after(CONFIRM_INTERVAL_NANOS, () -> confirming = false);

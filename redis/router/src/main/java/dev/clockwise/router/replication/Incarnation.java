@@ -5,18 +5,17 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.Role;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * K1: the name of a server's data. It begins with a mark of the server's run id, and is kept at the server. So a restart
@@ -28,8 +27,6 @@ import java.util.regex.Pattern;
  */
 public record Incarnation(String name, String previous, int dumpFormat) {
 
-    private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
-
     /** A payload of DUMP ends with two bytes of version and eight of checksum. */
     private static final int DUMP_FOOTER = 10;
 
@@ -38,7 +35,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
      *
      * @param published the server's incarnation in the document; empty if there is none. Eviction does not end it
      */
-    public static CompletableFuture<Incarnation> claim(Link link, String published, RandomGenerator random) {
+    public static CompletableFuture<Incarnation> claim(NodeClient link, String published, RandomGenerator random) {
         String suffix = HexFormat.of().toHexDigits(random.nextInt());
         return runId(link)
                 .thenCompose(run -> NodeScript.claim(link, mark(run) + "-" + suffix, published))
@@ -51,7 +48,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     }
 
     /** The {@link #dumpFormat} of a server that has an incarnation. */
-    static CompletableFuture<Integer> dumpFormat(Link link) {
+    static CompletableFuture<Integer> dumpFormat(NodeClient link) {
         return link.ask("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
             if (!(reply instanceof Value.Text payload)) {
                 throw new StepException(
@@ -64,7 +61,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     }
 
     /** Enters a version at a server, and fails unless that has the document's incarnation. The link must not reconnect. */
-    public static CompletableFuture<NodeScript.Report> verify(Link link, Membership under, Holder at) {
+    public static CompletableFuture<NodeScript.Report> verify(NodeClient link, Membership under, Holder at) {
         return runId(link)
                 .thenCompose(run -> isOfRun(at.member(), run)
                         ? NodeScript.enter(link, under, at)
@@ -83,7 +80,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
         if (membership == null || holder == null) {
             return;
         }
-        CompletableFuture<?> unused = NodeScript.enter(Link.over(handshake::send), membership, holder)
+        CompletableFuture<?> unused = NodeScript.enter(handshake.client(), membership, holder)
                 .whenComplete((report, problem) -> {
                     StepException failed = problem == null ? null : StepException.of(problem);
                     if (failed != null && failed.kind() == StepException.Kind.UNANSWERED) {
@@ -107,17 +104,14 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     }
 
     private static String mark(String runId) {
-        return HexFormat.of().toHexDigits((int) Revision.digest(InternalCommand.bytes(runId)));
+        return HexFormat.of().toHexDigits((int) Revision.digest(Words.word(runId)));
     }
 
-    private static CompletableFuture<String> runId(Link link) {
-        return link.ask("INFO", "server").thenApply(info -> {
-            Matcher line = RUN_ID.matcher(info.toString());
-            if (!line.find()) {
-                throw new StepException(
-                        StepException.Kind.REFUSED, "INFO reports no run_id, so a restart would go unnoticed");
-            }
-            return line.group(1);
-        });
+    private static CompletableFuture<String> runId(NodeClient link) {
+        return link.info("server")
+                .thenApply(info -> info.runId()
+                        .orElseThrow(() -> new StepException(
+                                StepException.Kind.REFUSED,
+                                "INFO reports no run_id, so a restart would go unnoticed")));
     }
 }

@@ -3,27 +3,24 @@ package dev.clockwise.router.replication;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
-/** Calls the steps of {@code node.lua} at one server, under one version. Results fail with {@link StepException}. Stateless. */
+/** Calls the steps of {@code node.lua} at one server, under one version. {@link StepException#of} classifies a failure. Stateless. */
 public final class NodeScript {
 
     /** A take or a put names at most so many keys. */
     static final int MOST_KEYS = 256;
 
     private static final int VERSION_DIGITS = 19;
-    private static final byte[] SOURCE = text(source());
-    private static final byte[] SHA = text(LuaSource.sha1(SOURCE));
-    private static final byte[] EVAL = InternalCommand.bytes("EVAL");
-    private static final byte[] EVALSHA = InternalCommand.bytes("EVALSHA");
+    private static final byte[] SOURCE = Words.word(source());
+    private static final byte[] SHA = Words.word(LuaSource.sha1(SOURCE));
+    private static final byte[] EVAL = Words.word("EVAL");
+    private static final byte[] EVALSHA = Words.word("EVALSHA");
     private static final byte[] NO_KEYS = {'0'};
-
-    /** The words before a step's own arguments. */
-    private static final int HEAD = 7;
 
     /**
      * What a server reports.
@@ -47,34 +44,34 @@ public final class NodeScript {
      * K2: checks the incarnation, and raises the server's version. It sends the script's text, so it cannot miss the script
      * cache, and a command that is sent behind it finds the version raised.
      */
-    public static CompletableFuture<Report> enter(Link link, Membership under, Holder at) {
+    public static CompletableFuture<Report> enter(NodeClient link, Membership under, Holder at) {
         return eval(link, words("enter", under, at, List.of())).thenApply(NodeScript::report);
     }
 
     /** Like {@link #enter}, and tells other routers which servers this one cannot reach. */
-    static CompletableFuture<Report> poll(Link link, Membership under, Holder at, String router) {
-        List<byte[]> arguments = List.of(text(router), text(String.join(" ", under.unreachableServers())));
+    static CompletableFuture<Report> poll(NodeClient link, Membership under, Holder at, String router) {
+        List<byte[]> arguments = List.of(Words.word(router), Words.word(String.join(" ", under.unreachableServers())));
         return call(link, "poll", under, at, arguments).thenApply(NodeScript::report);
     }
 
     /** Returns what the routers have reported in their recent polls. */
-    static CompletableFuture<Value> routers(Link link) {
+    static CompletableFuture<Value> routers(NodeClient link) {
         return evalUnversioned(link, "routers");
     }
 
     /** Records the SHA of a client script's wrapped form, for other routers. It keeps its place among other calls. */
-    public static CompletableFuture<Value> registerScript(Link link, String sha, String wrappedSha) {
+    public static CompletableFuture<Value> registerScript(NodeClient link, String sha, String wrappedSha) {
         return evalUnversioned(link, "script", sha, wrappedSha);
     }
 
     /** Returns what {@link #registerScript} has recorded at a server; a null reply if there is nothing. */
-    public static CompletableFuture<Value> findScript(Link link, String sha) {
+    public static CompletableFuture<Value> findScript(NodeClient link, String sha) {
         return link.ask("HGET", ReservedKeys.REPLICATION, "script " + sha);
     }
 
     /** Tells other routers that a refill of this server is running. */
-    static CompletableFuture<Report> reportRefill(Link link, Membership under, Holder at, long keys) {
-        return call(link, "report", under, at, List.of(number(keys))).thenApply(NodeScript::report);
+    static CompletableFuture<Report> reportRefill(NodeClient link, Membership under, Holder at, long keys) {
+        return call(link, "report", under, at, List.of(Words.word(keys))).thenApply(NodeScript::report);
     }
 
     private static Report report(Value reply) {
@@ -86,21 +83,17 @@ public final class NodeScript {
     }
 
     /** Returns the incarnation and the one before it. It writes this one, unless the server has one of its present run. */
-    static CompletableFuture<Value> claim(Link link, String incarnation, String published) {
+    static CompletableFuture<Value> claim(NodeClient link, String incarnation, String published) {
         return evalUnversioned(link, "claim", incarnation, published);
     }
 
-    private static CompletableFuture<Value> evalUnversioned(Link link, String... arguments) {
-        return eval(
-                link,
-                Stream.concat(
-                                Stream.of(EVAL, SOURCE, NO_KEYS),
-                                Stream.of(arguments).map(NodeScript::text))
-                        .toArray(byte[][]::new));
+    private static CompletableFuture<Value> evalUnversioned(NodeClient link, String... arguments) {
+        return eval(link, Words.command(EVAL, SOURCE, NO_KEYS, List.of(arguments)));
     }
 
     /** Runs a step. Nothing may rely on its place among other calls, because it is sent again after a miss of the script cache. */
-    static CompletableFuture<Value> call(Link link, String step, Membership under, Holder at, List<byte[]> arguments) {
+    static CompletableFuture<Value> call(
+            NodeClient link, String step, Membership under, Holder at, List<byte[]> arguments) {
         byte[][] words = words(step, under, at, arguments);
         return link.send(words)
                 .thenCompose(reply ->
@@ -109,7 +102,7 @@ public final class NodeScript {
                                 : CompletableFuture.completedFuture(StepException.unlessError(reply)));
     }
 
-    private static CompletableFuture<Value> eval(Link link, byte[][] words) {
+    private static CompletableFuture<Value> eval(NodeClient link, byte[][] words) {
         byte[][] whole = words.clone();
         whole[0] = EVAL;
         whole[1] = SOURCE;
@@ -118,25 +111,8 @@ public final class NodeScript {
 
     private static byte[][] words(String step, Membership under, Holder at, List<byte[]> arguments) {
         String version = Long.toString(under.version());
-        byte[][] words = new byte[HEAD + arguments.size()][];
-        words[0] = EVALSHA;
-        words[1] = SHA;
-        words[2] = NO_KEYS;
-        words[3] = InternalCommand.bytes(step);
-        words[4] = InternalCommand.bytes(at.member().incarnation());
-        words[5] = InternalCommand.bytes("0".repeat(VERSION_DIGITS - version.length()) + version);
-        words[6] = number(under.hintsSince());
-        for (int i = 0; i < arguments.size(); i++) {
-            words[HEAD + i] = arguments.get(i);
-        }
-        return words;
-    }
-
-    static byte[] text(String text) {
-        return InternalCommand.bytes(text);
-    }
-
-    static byte[] number(long number) {
-        return InternalCommand.bytes(Long.toString(number));
+        String padded = "0".repeat(VERSION_DIGITS - version.length()) + version;
+        return Words.command(
+                EVALSHA, SHA, NO_KEYS, step, at.member().incarnation(), padded, under.hintsSince(), arguments);
     }
 }

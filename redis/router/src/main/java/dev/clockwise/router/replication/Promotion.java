@@ -5,6 +5,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.document.Member;
@@ -23,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Promotion {
 
     private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final int MAX_BACKOFF_DOUBLINGS = 6;
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 64_000);
 
     /** After so long any router ends a promotion. */
     private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -183,7 +183,7 @@ final class Promotion {
             proposals.report("the refill" + (joining.isEmpty() ? "" : " of " + names(joining)) + " will begin again: "
                     + problem.text());
         }
-        retryLater(under, RETRY_NANOS << Math.min(failures++, MAX_BACKOFF_DOUBLINGS));
+        retryLater(under, RETRY_BACKOFF.delayNanos(++failures));
     }
 
     /** A refill needs all servers that take writes. The failover reports one that is down. */
@@ -199,14 +199,14 @@ final class Promotion {
         });
     }
 
-    private Link connect(Membership under, Holder holder) {
+    private NodeClient connect(Membership under, Holder holder) {
         NodeConnection connection = loop.exclusive(holder.node(), RedisProtocol.RESP2);
         if (version == under.version() && running) {
             connections.add(connection);
         } else {
             connection.close();
         }
-        return Link.over(connection::send);
+        return NodeClient.over(connection);
     }
 
     /** The hold only spares clients an unknown outcome. So it is safe to end it at any time. */
@@ -224,7 +224,7 @@ final class Promotion {
             return;
         }
         Node node = under.revision().topology().node(joining.get(0).id()).orElseThrow();
-        CompletableFuture<?> unused = RouterList.versionsAt(Link.over(loop.to(node)::send))
+        CompletableFuture<?> unused = RouterList.versionsAt(NodeClient.over(loop.to(node)))
                 .thenAccept(routers -> {
                     if (routers.containsValue(under.version() - 1)) {
                         loop.after(LOOK_NANOS, () -> awaitRouters(under, joining));

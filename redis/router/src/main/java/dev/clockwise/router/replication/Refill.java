@@ -5,10 +5,11 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +30,7 @@ public final class Refill {
     /** Other routers see from these reports that the refill is alive. */
     private static final int PAGES_PER_REPORT = 16;
 
-    private static final byte[] HINTS = InternalCommand.bytes(ReservedKeys.REPLICATION + ":hints");
+    private static final byte[] HINTS = Words.word(ReservedKeys.REPLICATION + ":hints");
 
     /** How fast a refill goes. */
     public interface Pace {
@@ -59,9 +60,9 @@ public final class Refill {
     private final Membership under;
     private final OnLoss onLoss;
     private final ServerConditions conditions = new ServerConditions();
-    private final Function<Holder, Link> connector;
+    private final Function<Holder, NodeClient> connector;
     private final Pace pace;
-    private final Map<String, Link> links = new HashMap<>();
+    private final Map<String, NodeClient> links = new HashMap<>();
     private final ReplicaSet set = new ReplicaSet();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
@@ -72,7 +73,7 @@ public final class Refill {
     private boolean hinted;
 
     /** {@code connector} is asked once for each server. Its links must not reconnect. */
-    public Refill(Membership under, Function<Holder, Link> connector, Pace pace, OnLoss onLoss) {
+    public Refill(Membership under, Function<Holder, NodeClient> connector, Pace pace, OnLoss onLoss) {
         this.onLoss = onLoss;
         this.under = under;
         this.connector = connector;
@@ -104,7 +105,7 @@ public final class Refill {
         return hinted;
     }
 
-    private Link link(Holder holder) {
+    private NodeClient link(Holder holder) {
         return links.computeIfAbsent(holder.server(), server -> connector.apply(holder));
     }
 
@@ -133,9 +134,22 @@ public final class Refill {
     private CompletableFuture<NodeScript.Report> enter(Holder holder) {
         CompletableFuture<NodeScript.Report> entry = Incarnation.verify(link(holder), under, holder);
         return holder.member().isJoining()
-                ? entry.thenCompose(report ->
-                        OldMovers.disconnect(link(holder), under.version()).thenApply(done -> report))
+                ? entry.thenCompose(report -> disconnectOldMovers(link(holder)).thenApply(done -> report))
                 : entry;
+    }
+
+    /**
+     * M2 for a joining node. A move leaves out a node that is out of sync, so an earlier mover's removal of leftovers may still be
+     * on its way there. It would delete keys that the node holds again.
+     */
+    private CompletableFuture<Void> disconnectOldMovers(NodeClient link) {
+        return link.clients()
+                .thenCompose(clients -> Stages.all(clients.stream()
+                        .filter(client ->
+                                client.name().isMover() && client.name().hasVersion())
+                        .filter(client -> client.name().version() < under.version())
+                        .map(client -> link.ask("CLIENT", "KILL", "ID", client.id()))
+                        .toList()));
     }
 
     /** A server may have evicted its hints during the scan. */
@@ -162,36 +176,29 @@ public final class Refill {
         for (Holder holder : holders) {
             CompletableFuture<Void> scan = new CompletableFuture<>();
             scans.add(scan);
-            page(holder, asTarget, InternalCommand.bytes("0"), scan);
+            page(holder, asTarget, hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys(), scan);
         }
         return Stages.all(scans);
     }
 
-    private void page(Holder at, boolean asTarget, byte[] cursor, CompletableFuture<Void> scan) {
+    private void page(Holder at, boolean asTarget, ScanCursor cursor, CompletableFuture<Void> scan) {
         if (result.isDone()) {
             return;
         }
-        byte[] count = InternalCommand.bytes("COUNT");
-        byte[] size = NodeScript.number(pace.page());
-        CompletableFuture<Value> reply = hinted
-                ? link(at).send(InternalCommand.bytes("SSCAN"), HINTS, cursor, count, size)
-                : link(at).send(InternalCommand.bytes("SCAN"), cursor, count, size);
-        CompletableFuture<?> unused =
-                watched(reply.thenApply(StepException::unlessError).thenCompose(value -> {
-                    List<Value> page = ((Value.Values) value).values();
-                    List<byte[]> due = due(at, asTarget, ((Value.Values) page.get(1)).values());
-                    byte[] next = ((Value.Text) page.get(0)).bytes();
-                    return report().thenCompose(reported -> dropLost(at, due))
-                            .thenCompose(dropped -> copy(due, true))
-                            .thenCompose(copiedBytes -> pace.after(due.size(), copiedBytes))
-                            .thenRun(() -> {
-                                if (Arrays.equals(next, new byte[] {'0'})) {
-                                    scan.complete(null);
-                                } else {
-                                    page(at, asTarget, next, scan);
-                                }
-                            });
-                }));
+        CompletableFuture<Value> reply = link(at).ask(cursor.nextCommand(pace.page()));
+        CompletableFuture<?> unused = watched(reply.thenCompose(page -> {
+            List<byte[]> due = due(at, asTarget, cursor.advance(page));
+            return report().thenCompose(reported -> dropLost(at, due))
+                    .thenCompose(dropped -> copy(due, true))
+                    .thenCompose(copiedBytes -> pace.after(due.size(), copiedBytes))
+                    .thenRun(() -> {
+                        if (cursor.hasNext()) {
+                            page(at, asTarget, cursor, scan);
+                        } else {
+                            scan.complete(null);
+                        }
+                    });
+        }));
     }
 
     /** The keys of a page for which this server is a target, or else the source for some target. */

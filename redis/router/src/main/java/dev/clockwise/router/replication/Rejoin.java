@@ -5,6 +5,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.document.Member;
@@ -29,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Rejoin {
 
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Backoff REJOIN_BACKOFF = Backoff.ofMillis(500, 30_000);
 
     /** A node that fails again before it is in sync, or so soon after, must wait twice as long. */
     private static final long RELAPSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -40,7 +41,7 @@ final class Rejoin {
 
         boolean out;
         boolean inSync = true;
-        long wait = FIRST_WAIT_NANOS;
+        int failures = 1;
         long changedAt;
     }
 
@@ -133,7 +134,7 @@ final class Rejoin {
         if (absence != null && absence.out != out) {
             if (out) {
                 boolean relapse = !absence.inSync || now - absence.changedAt < RELAPSE_NANOS;
-                absence.wait = relapse ? Math.min(2 * absence.wait, LONGEST_WAIT_NANOS) : FIRST_WAIT_NANOS;
+                absence.failures = relapse ? absence.failures + 1 : 1;
             }
             absence.out = out;
             absence.changedAt = now;
@@ -148,7 +149,7 @@ final class Rejoin {
     private CompletableFuture<?> probe(Membership under, Holder holder, Absence absence) {
         NodeConnection visit =
                 loop.exclusive(holder.node(), RedisProtocol.RESP2).onlooker();
-        return Incarnation.claim(Link.over(visit::send), holder.member().incarnation(), loop.random())
+        return Incarnation.claim(NodeClient.over(visit), holder.member().incarnation(), loop.random())
                 .whenComplete((found, problem) -> visit.close())
                 .thenCompose(found -> {
                     if (under.version() != version) {
@@ -157,7 +158,7 @@ final class Rejoin {
                         restarted.put(holder, found);
                     } else if (under.reaches(holder)
                             && isUp(holder)
-                            && loop.nanoTime() - absence.changedAt >= absence.wait) {
+                            && loop.nanoTime() - absence.changedAt >= REJOIN_BACKOFF.delayNanos(absence.failures)) {
                         return join(under, holder, found);
                     }
                     return CompletableFuture.<Void>completedFuture(null);
@@ -180,9 +181,9 @@ final class Rejoin {
                 || under.holders().stream().anyMatch(other -> other.isInSync() && !under.reaches(other))) {
             return CompletableFuture.completedFuture(null);
         }
-        Link there = Link.over(loop.to(peer.node())::send);
+        NodeClient there = NodeClient.over(loop.to(peer.node()));
         CompletableFuture<RouterList> all = RouterList.at(there);
-        CompletableFuture<Map<String, Long>> here = RouterList.versionsAt(Link.over(loop.to(holder.node())::send));
+        CompletableFuture<Map<String, Long>> here = RouterList.versionsAt(NodeClient.over(loop.to(holder.node())));
         CompletableFuture<Integer> format = Incarnation.dumpFormat(there);
         return CompletableFuture.allOf(all, here, format).thenRun(() -> {
             // A server may still list a connection that its router has given up. That keeps an old version.

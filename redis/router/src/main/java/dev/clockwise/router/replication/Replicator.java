@@ -9,6 +9,7 @@ import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
@@ -147,7 +148,7 @@ public final class Replicator implements TableWatcher {
         if (entered.contains(primary.server())) {
             return new Run(under, primary, connection.protocol(), ENTERED);
         }
-        CompletableFuture<?> entry = NodeScript.enter(Link.over(connection::send), under, primary)
+        CompletableFuture<?> entry = NodeScript.enter(NodeClient.over(connection), under, primary)
                 .handle((report, problem) -> {
                     if (problem != null && !StepException.of(problem).refusesOlderCopies()) {
                         throw StepException.at(primary, problem);
@@ -213,16 +214,16 @@ public final class Replicator implements TableWatcher {
         Membership under = batch.run().under();
         new Transfer(under, batch.run().primary(), target -> link(under, target), set, false, meter.conditions)
                 .run(
-                        Link.over(batch.connection()::send),
+                        NodeClient.over(batch.connection()),
                         new ArrayList<>(batch.slots().values()));
     }
 
-    private Link link(Membership under, Holder target) {
+    private NodeClient link(Membership under, Holder target) {
         RoutingTable now = loop.table();
         if (now.version() != under.version() && !now.has(Endpoint.of(target.node()))) {
             return words -> CompletableFuture.failedFuture(new StepException(StepException.Kind.AGAIN, "it has left"));
         }
-        return Link.over(loop.to(target.node())::send);
+        return NodeClient.over(loop.to(target.node()));
     }
 
     /** One key of a batch, with all commands that have used it. */

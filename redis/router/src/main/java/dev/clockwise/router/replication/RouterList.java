@@ -1,13 +1,14 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.node.Role;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -24,13 +25,8 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     /** Routers poll each server every second. A server keeps the connections of a dead machine for minutes. */
     private static final int MAX_IDLE_SECONDS = 3;
 
-    private static final Pattern NAMED =
-            Pattern.compile(" name=(\\S+),version:(\\d{1,19}) .*?\\bage=(\\d{1,18}) idle=(\\d{1,18})");
-
-    private record Connection(String router, long version, long ageSeconds) {}
-
     /** Reads the list at a server. */
-    public static CompletableFuture<RouterList> at(Link link) {
+    public static CompletableFuture<RouterList> at(NodeClient link) {
         return connections(link).thenCombine(NodeScript.routers(link), (connections, reports) -> {
             Map<String, List<String>> unreachable = new HashMap<>();
             for (Value report : ((Value.Values) reports).values()) {
@@ -39,8 +35,9 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                         parts.get(0).toString(), List.of(parts.get(1).toString().split(" ", -1)));
             }
             List<String> outdated = connections.stream()
-                    .filter(each -> each.ageSeconds() >= FIRST_POLL_SECONDS && !unreachable.containsKey(each.router()))
-                    .map(Connection::router)
+                    .filter(each -> each.number("age") >= FIRST_POLL_SECONDS)
+                    .map(each -> each.name().owner())
+                    .filter(router -> !unreachable.containsKey(router))
                     .distinct()
                     .sorted()
                     .toList();
@@ -49,24 +46,22 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     }
 
     /** Reads only {@link #versions}. */
-    static CompletableFuture<Map<String, Long>> versionsAt(Link link) {
+    static CompletableFuture<Map<String, Long>> versionsAt(NodeClient link) {
         return connections(link).thenApply(RouterList::versions);
     }
 
-    private static CompletableFuture<List<Connection>> connections(Link link) {
-        return link.ask("CLIENT", "LIST")
-                .thenApply(clients -> NAMED.matcher(clients.toString())
-                        .results()
-                        .filter(found -> !found.group(1).startsWith(Role.MOVER_NAME)
-                                && Long.parseLong(found.group(4)) <= MAX_IDLE_SECONDS)
-                        .map(found -> new Connection(
-                                found.group(1), Long.parseUnsignedLong(found.group(2)), Long.parseLong(found.group(3))))
+    private static CompletableFuture<List<ClientEntry>> connections(NodeClient link) {
+        return link.clients()
+                .thenApply(clients -> clients.stream()
+                        .filter(each -> each.name().hasVersion() && !each.name().isMover())
+                        .filter(each -> each.number("idle") <= MAX_IDLE_SECONDS)
                         .toList());
     }
 
-    private static Map<String, Long> versions(List<Connection> connections) {
+    private static Map<String, Long> versions(List<ClientEntry> connections) {
         return connections.stream()
-                .collect(Collectors.toMap(Connection::router, Connection::version, Math::max, TreeMap::new));
+                .map(ClientEntry::name)
+                .collect(Collectors.toMap(ClientName::owner, ClientName::version, Math::max, TreeMap::new));
     }
 
     /** Returns the routers that report that they reach a server. */

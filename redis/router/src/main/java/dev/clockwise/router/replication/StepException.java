@@ -2,6 +2,7 @@ package dev.clockwise.router.replication;
 
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +50,14 @@ public final class StepException extends RuntimeException {
 
     /** Returns a reply, or throws its error. */
     static Value unlessError(Value reply) {
-        if (!(reply instanceof Value.Error error)) {
-            return reply;
+        if (reply instanceof Value.Error error) {
+            throw ofError(error.text());
         }
-        Kind kind = switch (error.text().split(" ", 2)[0]) {
+        return reply;
+    }
+
+    private static StepException ofError(String error) {
+        Kind kind = switch (error.split(" ", 2)[0]) {
             case "AGAIN" -> Kind.AGAIN;
             case "NEWER" -> Kind.NEWER;
             case "LOST" -> Kind.LOST;
@@ -61,12 +66,12 @@ public final class StepException extends RuntimeException {
             case "BUSY", "LOADING" -> Kind.BUSY;
             default -> Kind.REFUSED;
         };
-        throw new StepException(
+        return new StepException(
                 kind,
                 switch (kind) {
                     case LOST -> LOST_TEXT;
                     case EVICTED -> "it has evicted the state of replication, which a router restores";
-                    default -> Failure.shown(error.text());
+                    default -> Failure.shown(error);
                 });
     }
 
@@ -82,8 +87,14 @@ public final class StepException extends RuntimeException {
                 : new StepException(Kind.REFUSED, Failure.shown(String.valueOf(cause.getMessage())));
     }
 
+    /** Unwraps the problem of a stage, and classifies it if it is a failed command. */
     static Throwable cause(Throwable problem) {
-        return problem instanceof CompletionException && problem.getCause() != null ? problem.getCause() : problem;
+        Throwable cause =
+                problem instanceof CompletionException && problem.getCause() != null ? problem.getCause() : problem;
+        if (cause instanceof NodeClient.Failed failed) {
+            return failed.wasAnswered() ? ofError(failed.error()) : new StepException(Kind.UNANSWERED, failed.error());
+        }
+        return cause;
     }
 
     /** The same problem with the name of its server. A link's own kind of exception stays as it is. */

@@ -6,6 +6,7 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
@@ -134,7 +135,7 @@ public final class Supervisor implements TableWatcher {
             return;
         }
         CompletableFuture<?> unused = NodeScript.poll(
-                        Link.over(connection::send),
+                        NodeClient.over(connection),
                         under,
                         holder,
                         loop.options().nodes().name())

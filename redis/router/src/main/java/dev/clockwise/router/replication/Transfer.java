@@ -3,8 +3,9 @@ package dev.clockwise.router.replication;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,7 +73,7 @@ final class Transfer {
 
     private final Membership under;
     private final Holder source;
-    private final Function<Holder, Link> links;
+    private final Function<Holder, NodeClient> links;
     private final ReplicaSet set;
     private final boolean refilledOnly;
     private final ServerConditions conditions;
@@ -82,7 +83,7 @@ final class Transfer {
     Transfer(
             Membership under,
             Holder source,
-            Function<Holder, Link> links,
+            Function<Holder, NodeClient> links,
             ReplicaSet set,
             boolean refilledOnly,
             ServerConditions conditions) {
@@ -96,13 +97,13 @@ final class Transfer {
     }
 
     /** Takes distinct keys over a link to the source, and puts them. */
-    void run(Link from, List<? extends Item> all) {
+    void run(NodeClient from, List<? extends Item> all) {
         for (int start = 0; start < all.size(); start += NodeScript.MOST_KEYS) {
             take(from, all.subList(start, Math.min(all.size(), start + NodeScript.MOST_KEYS)));
         }
     }
 
-    private void take(Link from, List<? extends Item> unordered) {
+    private void take(NodeClient from, List<? extends Item> unordered) {
         List<Item> items = new ArrayList<>(unordered);
         int hinted = 0;
         for (int i = 0; under.hintsSince() != 0 && i < items.size(); i++) {
@@ -111,7 +112,7 @@ final class Transfer {
             }
         }
         List<byte[]> arguments = new ArrayList<>(1 + items.size());
-        arguments.add(NodeScript.number(hinted));
+        arguments.add(Words.word(hinted));
         items.forEach(item -> arguments.add(item.key));
         CompletableFuture<?> unused = NodeScript.call(
                         from, byElements ? "take-elements" : "take", under, source, arguments)
@@ -169,7 +170,7 @@ final class Transfer {
             bytes = ((Value.Text) parts.values().get(2)).bytes();
             put.others.add(item.key);
             put.others.add(((Value.Text) parts.values().get(0)).bytes());
-            put.others.add(NodeScript.number(((Value.Number) parts.values().get(1)).number()));
+            put.others.add(Words.word(((Value.Number) parts.values().get(1)).number()));
             put.others.add(bytes);
         } else {
             bytes = ((Value.Text) value).bytes();
@@ -183,9 +184,9 @@ final class Transfer {
 
     private void send(Holder target, long number, Put put) {
         List<byte[]> arguments = new ArrayList<>(3 + put.strings.size() + put.others.size());
-        arguments.add(InternalCommand.bytes(source.member().incarnation()));
-        arguments.add(NodeScript.number(number));
-        arguments.add(NodeScript.number(put.strings.size() / 2));
+        arguments.add(Words.word(source.member().incarnation()));
+        arguments.add(Words.word(number));
+        arguments.add(Words.word(put.strings.size() / 2));
         arguments.addAll(put.strings);
         arguments.addAll(put.others);
         List<Item> items = put.items;

@@ -7,6 +7,7 @@ import dev.clockwise.inspect.Routers;
 import dev.clockwise.inspect.client.Probes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +32,6 @@ final class FleetProbe implements AutoCloseable {
     private static final long CLIENTS_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
     private static final long SIZES_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final Pattern KEYS = Pattern.compile("\\bdb0:keys=(\\d{1,18})");
-    private static final Pattern USED = Pattern.compile("\\bused_memory:(\\d{1,18})");
-    private static final Pattern LIMIT = Pattern.compile("\\bmaxmemory:(\\d{1,18})");
-    private static final String[] RESERVED =
-            Stream.concat(Stream.of("EXISTS"), ReservedKeys.ALL.stream()).toArray(String[]::new);
 
     /** What a server holds. {@code limit} is its {@code maxmemory}, or 0. */
     record Size(long keys, long bytes, long limit) {}
@@ -119,37 +113,30 @@ final class FleetProbe implements AutoCloseable {
         if (!asked.add(node.id())) {
             return CompletableFuture.completedFuture(null);
         }
+        NodeClient client = open.to(node);
         CompletableFuture<Long> reserved = table.isCluster()
                 ? CompletableFuture.completedFuture(0L)
-                : open.ask(node, RESERVED)
+                : client.ask("EXISTS", ReservedKeys.ALL)
                         .thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
-        return open.ask(node, "INFO", "keyspace")
-                .thenCombine(reserved, (info, own) -> Math.max(0, number(KEYS, info) - own))
+        return client.info("keyspace")
+                .thenCombine(reserved, (info, own) -> Math.max(0, info.number("db0") - own))
                 .thenCombine(
-                        open.ask(node, "INFO", "memory"),
-                        (keys, info) -> new Size(keys, number(USED, info), number(LIMIT, info)))
+                        client.info("memory"),
+                        (keys, info) -> new Size(keys, info.number("used_memory"), info.number("maxmemory")))
                 .whenComplete((size, problem) -> {
                     sizes.compute(node.id(), (id, old) -> size);
                     asked.remove(node.id());
                 });
     }
 
-    private static long number(Pattern field, Value info) {
-        Matcher found = field.matcher(info.toString());
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
-    }
-
     private CompletableFuture<?> askClients(Probes open, RoutingTable table, Node node) {
-        return text(open.ask(node, "CLIENT", "LIST"))
+        return open.to(node)
+                .clients()
+                .exceptionally(problem -> List.of())
                 .thenAccept(clients -> seen = new Seen(
                         !clients.isEmpty(),
                         List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values()),
                         MoveReport.in(clients)));
-    }
-
-    /** Empty after a failure. */
-    private static CompletableFuture<String> text(CompletableFuture<Value> reply) {
-        return reply.handle((value, problem) -> problem == null ? value.toString() : "");
     }
 
     /** Lets go of its thread and connections if no page has asked lately. */

@@ -5,11 +5,12 @@ import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.reply.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class WriteProbe {
 
         static {
             for (int suffix = 1, found = 0; found < SUFFIXES.length; suffix++) {
-                int slot = Planner.slot(InternalCommand.bytes(KEY_PREFIX + suffix));
+                int slot = Planner.slot(Words.word(KEY_PREFIX + suffix));
                 found += SUFFIXES[slot] == 0 ? 1 : 0;
                 SUFFIXES[slot] = suffix;
             }
@@ -93,11 +94,11 @@ final class WriteProbe {
         }
         // A move would take an unnamed connection for a client that bypasses the routers. A busy node refuses the name.
         if (connection != open || faults.containsKey(endpoint)) {
-            CompletableFuture<?> unused = InternalCommand.send(
-                    connection, "CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
+            CompletableFuture<?> unused = NodeClient.over(connection)
+                    .ask("CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
         }
         connection.send(new OwnCall(
-                InternalCommand.frame("SETRANGE", keyAt(node), "0", ""),
+                OwnCall.encode("SETRANGE", keyAt(node), "0", ""),
                 reply -> onReply(endpoint, reply.toString(StandardCharsets.UTF_8)),
                 failure ->
                         faults.compute(endpoint, (same, old) -> failure.isTimeout() ? NodeFault.WRITE_TIMEOUT : null)));

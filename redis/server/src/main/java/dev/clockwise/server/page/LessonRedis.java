@@ -2,12 +2,16 @@ package dev.clockwise.server.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +43,7 @@ public final class LessonRedis implements AutoCloseable {
     /** There is no database. The page says that this time is assumed. */
     private static final int DATABASE_MICROS = 50_000;
 
-    private interface Script {
-        Consumer<Json> run(LessonConnection redis) throws IOException;
-    }
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private record Step(String command, @Nullable String reply, long micros) {}
 
@@ -68,11 +71,11 @@ public final class LessonRedis implements AutoCloseable {
         });
     }
 
-    private static Step timed(LessonConnection redis, String... words) throws IOException {
+    private static Step timed(BlockingNodeClient redis, String... words) {
         long start = System.nanoTime();
-        Value reply = redis.call((Object[]) words);
+        Value reply = redis.ask((Object[]) words);
         long micros = (System.nanoTime() - start) / 1_000;
-        return new Step(String.join(" ", words), reply instanceof Value.Nothing ? null : text(reply), micros);
+        return new Step(String.join(" ", words), reply instanceof Value.Nothing ? null : reply.toString(), micros);
     }
 
     /** Fills the memory, reads the key at this index of {@link #KEYS}, and adds one key more. */
@@ -80,7 +83,7 @@ public final class LessonRedis implements AutoCloseable {
         return run(redis -> {
             fill(redis);
             Map<String, Long> before = idleSeconds(redis);
-            redis.call("GET", KEYS.get(read));
+            redis.ask("GET", KEYS.get(read));
             addLarge(redis, NEW_KEY);
             Map<String, Long> after = idleSeconds(redis); // Redis evicts before it runs the next command
             return json -> json.text("read", KEYS.get(read))
@@ -91,41 +94,37 @@ public final class LessonRedis implements AutoCloseable {
     }
 
     /** RESTORE gives each key its age, so that nobody waits for Redis' clock. Half a value of room is left. */
-    private static void fill(LessonConnection redis) throws IOException {
+    private static void fill(BlockingNodeClient redis) {
         addLarge(redis, KEYS.get(0));
-        Value value = redis.call("DUMP", KEYS.get(0));
+        Value value = redis.ask("DUMP", KEYS.get(0));
         for (int i = 0; i < KEYS.size(); i++) {
             int idle = (KEYS.size() - i) * SECONDS_BETWEEN_KEYS;
-            redis.call("RESTORE", KEYS.get(i), 0, value, "REPLACE", "IDLETIME", idle);
+            redis.ask("RESTORE", KEYS.get(i), 0, value, "REPLACE", "IDLETIME", idle);
         }
-        long used =
-                Long.parseLong(text(redis.call("INFO", "memory")).replaceFirst("(?s).*\nused_memory:(\\d+).*", "$1"));
-        redis.call("CONFIG", "SET", "maxmemory", used + VALUE_BYTES / 2);
+        long used = Long.parseLong(redis.field("memory", "used_memory"));
+        redis.ask("CONFIG", "SET", "maxmemory", used + VALUE_BYTES / 2);
     }
 
     /** A large SET would itself take memory while it arrives. */
-    private static void addLarge(LessonConnection redis, String key) throws IOException {
-        redis.call("SETRANGE", key, VALUE_BYTES - 1, "x");
+    private static void addLarge(BlockingNodeClient redis, String key) {
+        redis.ask("SETRANGE", key, VALUE_BYTES - 1, "x");
     }
 
     /** The keys that are there. Asking for the idle time does not count as a use. */
-    private static Map<String, Long> idleSeconds(LessonConnection redis) throws IOException {
+    private static Map<String, Long> idleSeconds(BlockingNodeClient redis) {
         List<String> keys = new ArrayList<>(KEYS);
         keys.add(NEW_KEY);
         Map<String, Long> idle = new LinkedHashMap<>();
         for (String key : keys) {
-            if (redis.call("OBJECT", "IDLETIME", key) instanceof Value.Number seconds) {
+            if (redis.ask("OBJECT", "IDLETIME", key) instanceof Value.Number seconds) {
                 idle.put(key, seconds.number());
             }
         }
         return idle;
     }
 
-    private static String text(Value reply) {
-        return new String(((Value.Text) reply).bytes(), UTF_8);
-    }
-
-    private synchronized Consumer<Json> run(Script script) throws IOException, InterruptedException {
+    private synchronized Consumer<Json> run(Function<BlockingNodeClient, Consumer<Json>> script)
+            throws IOException, InterruptedException {
         if (closed) {
             throw new IOException("the router is about to end");
         }
@@ -144,14 +143,16 @@ public final class LessonRedis implements AutoCloseable {
                     "+@all");
         }
         int port = server.port();
-        try (LessonConnection redis = new LessonConnection(port)) {
-            redis.call("AUTH", "lesson", password);
-            redis.call("FLUSHALL", "SYNC");
-            redis.call("CONFIG", "SET", "maxmemory", 0);
-            return script.run(redis).andThen(json -> json.number("port", port));
-        } catch (IOException e) {
+        @SuppressWarnings("AddressSelection") // the server listens at this one address
+        InetSocketAddress address = new InetSocketAddress(LocalRedis.HOST, port);
+        try (BlockingNodeClient redis = BlockingNodeClient.open(address, TIMEOUT)) {
+            redis.ask("AUTH", "lesson", password);
+            redis.ask("FLUSHALL", "SYNC");
+            redis.ask("CONFIG", "SET", "maxmemory", 0);
+            return script.apply(redis).andThen(json -> json.number("port", port));
+        } catch (MoveException e) {
             stop(); // the next run starts another
-            throw e;
+            throw new IOException(e.getMessage(), e);
         }
     }
 

@@ -2,12 +2,14 @@ package dev.clockwise.wire.reply;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The fields of a reply to {@code INFO} or {@code CLUSTER INFO}. */
 public record InfoReply(Map<String, String> fields) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    private static final Pattern RUN_ID = Pattern.compile("\\S{1,64}");
 
     /** Parses the text of a reply. If a field is repeated, the first value is used. */
     public static InfoReply parse(String text) {
@@ -45,6 +47,12 @@ public record InfoReply(Map<String, String> fields) {
     /** Returns the first unsigned integer in a field, or 0 if there is none. For {@code db0}, that is the key count. */
     public long number(String field) {
         return firstNumber(text(field));
+    }
+
+    /** Returns the id that the server has until it restarts. Its length is limited, because it is stored in the fence. */
+    public Optional<String> runId() {
+        Matcher id = RUN_ID.matcher(text("run_id"));
+        return id.lookingAt() ? Optional.of(id.group()) : Optional.empty();
     }
 
     /** Returns the product and its version, such as {@code Redis 7.0.15}. */

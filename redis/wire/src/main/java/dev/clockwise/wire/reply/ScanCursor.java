@@ -1,10 +1,7 @@
 package dev.clockwise.wire.reply;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * One iteration of {@code SCAN}, {@code SSCAN} or {@code HSCAN}. While {@link #hasNext}, send {@link #nextCommand} and pass its reply
@@ -13,22 +10,22 @@ import java.util.stream.Stream;
 public final class ScanCursor {
     private static final String START = "0";
 
-    private final List<byte[]> prefix;
+    private final List<Object> prefix;
     private String cursor = START;
     private boolean finished;
 
-    private ScanCursor(byte[]... prefix) {
+    private ScanCursor(Object... prefix) {
         this.prefix = List.of(prefix);
     }
 
     /** Returns a cursor over the keys of a server. */
     public static ScanCursor ofKeys() {
-        return new ScanCursor("SCAN".getBytes(UTF_8));
+        return new ScanCursor("SCAN");
     }
 
     /** Returns a cursor over the elements of one key. */
     public static ScanCursor ofElements(String command, byte[] key) {
-        return new ScanCursor(command.getBytes(UTF_8), key);
+        return new ScanCursor(command, key);
     }
 
     public boolean hasNext() {
@@ -37,9 +34,7 @@ public final class ScanCursor {
 
     /** Returns the command that reads the next page of about {@code count} elements. */
     public byte[][] nextCommand(int count) {
-        Stream<String> arguments = Stream.of(cursor, "COUNT", Integer.toString(count));
-        return Stream.concat(prefix.stream(), arguments.map(word -> word.getBytes(UTF_8)))
-                .toArray(byte[][]::new);
+        return Words.command(prefix, cursor, "COUNT", count);
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.clockwise.mover.copy;
+package dev.clockwise.wire.reply;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,11 +10,16 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Builds commands, and takes replies apart. */
-final class Words {
+public final class Words {
+    /** An argument that supplies its own bytes. */
+    public interface Binary {
+        byte[] bytes();
+    }
+
     private Words() {}
 
-    /** A command of keys, values of replies, bytes, texts, numbers, and lists of these. */
-    static byte[][] command(Object... parts) {
+    /** Encodes each part as a {@link #word}. A list contributes one word for each element. */
+    public static byte[][] command(Object... parts) {
         List<byte[]> words = new ArrayList<>();
         for (Object part : parts) {
             if (part instanceof List<?> many) {
@@ -28,35 +33,41 @@ final class Words {
         return words.toArray(new byte[0][]);
     }
 
-    static byte[] word(Object part) {
+    /** Returns the bytes of a binary argument unchanged, and the text of any other in UTF-8. */
+    public static byte[] word(Object part) {
         if (part instanceof byte[] bytes) {
             return bytes;
         }
-        if (part instanceof Key key) {
-            return key.bytes();
+        if (part instanceof Binary binary) {
+            return binary.bytes();
         }
         return part instanceof Value.Text text ? text.bytes() : part.toString().getBytes(UTF_8);
     }
 
-    static byte[] bytesOf(Value value) {
+    public static byte[] bytesOf(Value value) {
         return ((Value.Text) value).bytes();
     }
 
-    static long numberOf(Value value) {
+    public static long numberOf(Value value) {
         return value instanceof Value.Number number ? number.number() : Long.parseLong(value.toString());
     }
 
-    static List<Value> listOf(Value value) {
+    public static List<Value> listOf(Value value) {
         return value instanceof Value.Nothing ? List.of() : ((Value.Values) value).values();
     }
 
     /** Looks up names in a reply of names and values. A missing name has {@link Value.Nothing}. */
-    static Function<String, Value> fieldsOf(Value value) {
-        List<Value> flat = listOf(value);
+    public static Function<String, Value> fieldsOf(Value value) {
+        Map<String, Value> fields = mapOf(listOf(value));
+        return name -> fields.getOrDefault(name, new Value.Nothing());
+    }
+
+    /** Returns alternating names and values as a map. */
+    public static Map<String, Value> mapOf(List<Value> flat) {
         Map<String, Value> fields = new HashMap<>();
-        for (int i = 0; i < flat.size(); i += 2) {
+        for (int i = 0; i + 1 < flat.size(); i += 2) {
             fields.put(flat.get(i).toString(), flat.get(i + 1));
         }
-        return name -> fields.getOrDefault(name, new Value.Nothing());
+        return fields;
     }
 }

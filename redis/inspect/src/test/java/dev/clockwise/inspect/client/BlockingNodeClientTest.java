@@ -1,0 +1,70 @@
+package dev.clockwise.inspect.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
+import dev.clockwise.wire.resp.Value;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class BlockingNodeClientTest {
+    private static BlockingNodeClient open(RedisServer server) {
+        return BlockingNodeClient.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()), Duration.ofSeconds(30));
+    }
+
+    @Test
+    void askThrowsAnErrorReplyAndSendReturnsIt() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                BlockingNodeClient client = open(server)) {
+            byte[] binary = {0, (byte) 0xff, '\r', '\n'};
+            client.ask("SET", "k", binary, List.of("EX", 600));
+            assertThat(client.send("INCR", "k")).isInstanceOf(Value.Error.class);
+            assertThatThrownBy(() -> client.ask("INCR", "k"))
+                    .isInstanceOf(MoveException.class)
+                    .hasMessageContainingAll("INCR failed", "not an integer");
+            assertThat(client.ask("GET", "k")).isEqualTo(new Value.Text(binary));
+        }
+    }
+
+    @Test
+    void theRepliesOfARealServerAreParsed() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                BlockingNodeClient client = open(server)) {
+            ClientName name = new ClientName("router/0123abcd", 7);
+            client.ask("CLIENT", "SETNAME", name);
+            assertThat(client.clients())
+                    .filteredOn(entry -> entry.name().equals(name))
+                    .extracting(ClientEntry::id)
+                    .containsExactly(client.number(client.ask("CLIENT", "ID")));
+            assertThat(client.field("server", "tcp_port")).isEqualTo(Integer.toString(server.port()));
+
+            client.ask("EVAL", "for i = 1, 1000 do redis.call('SET', i, i) end", 0);
+            Set<Value> keys = new HashSet<>();
+            while (client.hasKeys(Long.MAX_VALUE)) {
+                client.nextKeys().forEach(key -> keys.add(new Value.Text(key)));
+            }
+            assertThat(keys).hasSize(1000);
+        }
+    }
+
+    @Test
+    void commandsFailAfterTheConnectionIsLostAndAfterClose() throws Exception {
+        try (RedisServer server = RedisServer.start()) {
+            BlockingNodeClient client = open(server);
+            try (client) {
+                client.ask("QUIT");
+                assertThatThrownBy(() -> client.send("PING")).isInstanceOf(MoveException.class);
+            }
+            assertThatThrownBy(() -> client.send("PING")).isInstanceOf(MoveException.class);
+        }
+    }
+}
