@@ -1,5 +1,6 @@
 package dev.clockwise.server;
 
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,7 @@ public final class ListenRefusal {
 
     /** Where it was to listen: a host, in brackets where it has colons, and a port. */
     public String where() {
-        String host = address.getHostString();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+        return NetUtil.toSocketAddressString(address.getHostString(), address.getPort());
     }
 
     /** What would make it listen. */

@@ -227,7 +227,7 @@ final class ReplicatedMove {
                     : line.ask(Stream.concat(
                                     Stream.of("UNLINK"),
                                     ReservedKeys.ALL.stream().filter(key -> key.startsWith(ReservedKeys.REPLICATION)))
-                            .toArray(String[]::new));
+                            .toList());
         });
     }
 }

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -285,8 +286,7 @@ public final class Admin implements AutoCloseable {
     /** Where it listens, as the beginning of what to ask: {@code http://127.0.0.1:7070}. */
     public String url() {
         String host = address().getAddress().getHostAddress();
-        return scheme + "://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":"
-                + address().getPort();
+        return scheme + "://" + NetUtil.toSocketAddressString(host, address().getPort());
     }
 
     /** Whether the page opens with the lesson. Else it opens with the fleet. */

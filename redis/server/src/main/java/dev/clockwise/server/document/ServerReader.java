@@ -2,6 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +119,6 @@ final class ServerReader {
 
     /** An address as documents write it. */
     static String shown(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+        return NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort());
     }
 }
