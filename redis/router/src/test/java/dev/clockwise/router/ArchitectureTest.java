@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
@@ -124,5 +125,10 @@ class ArchitectureTest extends ModuleArchitecture {
                 .dependOnClassesThat()
                 .belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class)
                 .check(classes);
+    }
+
+    @Test
+    void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
+        assertUsesSharedRedisClient();
     }
 }

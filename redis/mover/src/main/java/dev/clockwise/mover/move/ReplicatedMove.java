@@ -221,7 +221,7 @@ final class ReplicatedMove implements Cutover.Copy {
                     : line.ask(Stream.concat(
                                     Stream.of("UNLINK"),
                                     ReservedKeys.ALL.stream().filter(key -> key.startsWith(ReservedKeys.REPLICATION)))
-                            .toArray(String[]::new));
+                            .toList());
         });
     }
 }

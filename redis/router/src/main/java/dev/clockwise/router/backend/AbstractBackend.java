@@ -9,8 +9,9 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
@@ -183,7 +184,8 @@ public abstract class AbstractBackend implements Backend {
     @Override
     public final Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node) {
         NodeConnection connection = client.session().connection(node);
-        return cursor -> InternalCommand.send(connection, cursor.nextCommand(SCAN_PAGE_SIZE))
+        return cursor -> NodeClient.over(connection)
+                .ask(cursor.nextCommand(SCAN_PAGE_SIZE))
                 .thenApply(cursor::advance);
     }
 
@@ -208,8 +210,7 @@ public abstract class AbstractBackend implements Backend {
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
         for (TransactionPart part : parts) {
             NodeConnection connection = transport(part.connection());
-            connection.send(
-                    part.queueCall().apply(InternalCommand.frame("MULTI")).countedAs(CommandKind.KEYLESS));
+            connection.send(part.queueCall().apply(OwnCall.encode("MULTI")).countedAs(CommandKind.KEYLESS));
             for (QueuedCommand queued : part.commands()) {
                 connection.send(part.queueCall()
                         .apply(frameOf(queued))

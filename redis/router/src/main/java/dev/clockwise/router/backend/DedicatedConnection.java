@@ -6,18 +6,18 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A connection that a transaction, a blocking command or subscribers use exclusively. It may outlive a routing table. Its holder
@@ -80,14 +80,11 @@ public final class DedicatedConnection {
     }
 
     /** Sends a subscription command, PING or XREVRANGE. */
-    public CompletableFuture<Value> sendControl(String command, byte[]... arguments) {
+    public CompletableFuture<Value> sendControl(String command, Object... arguments) {
         if (!CONTROL_COMMANDS.matcher(command).matches()) {
             throw new IllegalArgumentException(command + " must be sent through the backend");
         }
-        return InternalCommand.send(
-                connection,
-                Stream.concat(Stream.of(InternalCommand.bytes(command)), Stream.of(arguments))
-                        .toArray(byte[][]::new));
+        return NodeClient.over(connection).ask(command, List.of(Words.command(arguments)));
     }
 
     /** Sends a client's WATCH. */
@@ -98,7 +95,7 @@ public final class DedicatedConnection {
     /** Ends the watch, releases the connection, and then runs an action. */
     public void unwatch(Runnable then) {
         connection.send(new OwnCall(
-                InternalCommand.frame("UNWATCH"),
+                OwnCall.encode("UNWATCH"),
                 reply -> {
                     releaseAfter(reply);
                     then.run();
@@ -113,8 +110,8 @@ public final class DedicatedConnection {
     /** Changes the RESP version. The connection does not return to the pool afterwards. */
     public void switchProtocol(int version) {
         reusable = false;
-        connection.send(new OwnCall(
-                InternalCommand.frame("HELLO", Integer.toString(version)), reply -> {}, failure -> abort()));
+        connection.send(
+                new OwnCall(OwnCall.encode("HELLO", Integer.toString(version)), reply -> {}, failure -> abort()));
     }
 
     /** Sends CLIENT UNBLOCK for connections to one node, and aborts those that cannot be unblocked. */
@@ -132,10 +129,11 @@ public final class DedicatedConnection {
     private void unblockThrough(NodeConnection control) {
         ConnectionId id = connection.id();
         if (id != null) {
-            unblocking = InternalCommand.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+            unblocking = NodeClient.over(control)
+                    .ask("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
                     .whenComplete((done, problem) -> {
                         if (problem != null
-                                && !InternalCommand.Failed.of(problem).error().startsWith("BUSY ")) {
+                                && !NodeClient.Failed.of(problem).error().startsWith("BUSY ")) {
                             abort(); // an error is better than waiting forever
                         }
                     });

@@ -8,7 +8,6 @@ import dev.clockwise.router.node.Backoff;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
@@ -121,11 +120,11 @@ public final class LearnedCommands implements TableWatcher {
     private void ask(Node node, int attempt) {
         NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP2).onlooker();
         connection.send(OwnCall.read(
-                InternalCommand.frame("INFO", "server"),
+                OwnCall.encode("INFO", "server"),
                 info -> noteVersion(node, info.toString(StandardCharsets.UTF_8)),
                 failure -> {}));
         connection.send(new OwnCall(
-                InternalCommand.frame("COMMAND"),
+                OwnCall.encode("COMMAND"),
                 reply -> {
                     ByteBuf kept = reply.retain();
                     GlobalEventExecutor.INSTANCE.execute(() -> read(node, kept));

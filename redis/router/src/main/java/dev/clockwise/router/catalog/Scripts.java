@@ -9,7 +9,7 @@ import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandSpec;
@@ -146,8 +146,7 @@ public final class Scripts implements TableWatcher {
                 && !upToDate.contains(connection.node().id())) {
             Value.Text script = scriptOf(spec, frame);
             if (script != null) {
-                CompletableFuture<?> unused = InternalCommand.send(
-                        connection, InternalCommand.bytes("SCRIPT"), InternalCommand.bytes("LOAD"), script.bytes());
+                CompletableFuture<?> unused = NodeClient.over(connection).ask("SCRIPT", "LOAD", script.bytes());
             }
         }
     }
@@ -279,10 +278,10 @@ public final class Scripts implements TableWatcher {
     /** The code of a node's libraries, by their names. Unlike FUNCTION DUMP, code fits each version of Redis. */
     private CompletableFuture<Map<String, Value.Text>> libraries(Node from) {
         NodeConnection connection = loop.exclusive(from, RedisProtocol.CONTROL);
-        CompletableFuture<Value> list = InternalCommand.send(connection, "FUNCTION", "LIST", "WITHCODE");
+        CompletableFuture<Value> list = NodeClient.over(connection).ask("FUNCTION", "LIST", "WITHCODE");
         connection.close();
         return list.thenApply(Scripts::code).exceptionally(problem -> {
-            InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+            NodeClient.Failed failed = NodeClient.Failed.of(problem);
             if (mayPass(failed) && isInUse(from)) {
                 throw failed;
             }
@@ -314,10 +313,10 @@ public final class Scripts implements TableWatcher {
     private static CompletableFuture<Void> load(NodeConnection connection, String command, List<Value.Text> bodies) {
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (Value.Text body : bodies) {
-            answers.add(InternalCommand.send(
-                            connection, InternalCommand.bytes(command), InternalCommand.bytes("LOAD"), body.bytes())
+            answers.add(NodeClient.over(connection)
+                    .ask(command, "LOAD", body.bytes())
                     .exceptionally(problem -> {
-                        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+                        NodeClient.Failed failed = NodeClient.Failed.of(problem);
                         if (mayPass(failed)) {
                             throw failed;
                         }
@@ -335,7 +334,7 @@ public final class Scripts implements TableWatcher {
         return Stages.all(answers);
     }
 
-    private static boolean mayPass(InternalCommand.Failed failed) {
+    private static boolean mayPass(NodeClient.Failed failed) {
         return !failed.wasAnswered()
                 || failed.error().startsWith("BUSY ")
                 || failed.error().startsWith("LOADING ");

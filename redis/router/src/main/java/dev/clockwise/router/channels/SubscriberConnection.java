@@ -5,7 +5,7 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.wire.resp.Value;
@@ -57,14 +57,13 @@ final class SubscriberConnection implements PushListener {
                 && !hub.backend().planner().broadcastsMessages()) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
             // If this is refused, the filter does without announcements.
-            CompletableFuture<?> unused =
-                    connection.sendControl("subscribe", InternalCommand.bytes(Notifications.SWITCH_CHANNEL));
+            CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.SWITCH_CHANNEL);
         }
         return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
             if (problem == null) {
                 topic.confirmed(place);
             } else {
-                InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+                NodeClient.Failed failed = NodeClient.Failed.of(problem);
                 Redirect redirect = hub.backend().redirects().parse(failed.error());
                 if (redirect != null && topic.redirected(this, place, redirect)) {
                     hub.placeAgain(topic, node());

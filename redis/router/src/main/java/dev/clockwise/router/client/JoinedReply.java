@@ -2,7 +2,7 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Pieces;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletionStage;
@@ -62,7 +62,7 @@ public final class JoinedReply {
     public void waitFor(CompletionStage<?> work) {
         missing++;
         CompletionStage<?> unused = work.whenComplete((done, problem) -> {
-            error = problem == null ? error : InternalCommand.Failed.of(problem).error();
+            error = problem == null ? error : NodeClient.Failed.of(problem).error();
             arrived();
         });
     }

@@ -1,7 +1,7 @@
 package dev.clockwise.router.hot;
 
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.reply.Words;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 /** A node's reply to a {@link Query}, in both protocols. Immutable. */
 public final class Answer {
 
-    private static final byte[] NIL = InternalCommand.bytes("$-1\r\n");
+    private static final byte[] NIL = Words.word("$-1\r\n");
 
     /** When the query was sent, in nanoseconds. */
     final long askedAt;
@@ -35,7 +35,7 @@ public final class Answer {
         while (reply[end] != '\r') {
             pairs = 10 * pairs + reply[end++] - '0';
         }
-        byte[] head = InternalCommand.bytes("*" + 2 * pairs);
+        byte[] head = Words.word("*" + 2 * pairs);
         return ByteBuffer.allocate(head.length + reply.length - end)
                 .put(head)
                 .put(reply, end, reply.length - end)

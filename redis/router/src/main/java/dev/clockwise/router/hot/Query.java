@@ -1,7 +1,7 @@
 package dev.clockwise.router.hot;
 
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
@@ -42,7 +42,7 @@ public record Query(String command, Value.@Nullable Text field) {
     }
 
     ByteBuf frame(byte[] key) {
-        byte[] name = InternalCommand.bytes(command);
+        byte[] name = Words.word(command);
         byte[][] words = field == null ? new byte[][] {name, key} : new byte[][] {name, key, field.bytes()};
         return RequestReader.request(ByteBufAllocator.DEFAULT, words).frame();
     }

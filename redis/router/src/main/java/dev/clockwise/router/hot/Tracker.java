@@ -4,11 +4,12 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -72,12 +73,13 @@ final class Tracker implements PushListener {
 
     /** Connects. The cache hears when it is ready, or has failed. */
     void start() {
-        CompletableFuture<?> unused = InternalCommand.send(connection, "CLIENT", "TRACKING", "ON")
+        CompletableFuture<?> unused = NodeClient.over(connection)
+                .ask("CLIENT", "TRACKING", "ON")
                 .whenComplete((done, problem) -> {
                     if (problem != null) {
                         fail(
-                                InternalCommand.Failed.of(problem).wasAnswered()
-                                        ? InternalCommand.Failed.of(problem).error()
+                                NodeClient.Failed.of(problem).wasAnswered()
+                                        ? NodeClient.Failed.of(problem).error()
                                         : null);
                     } else if (!closed) {
                         ready = true;
@@ -119,7 +121,7 @@ final class Tracker implements PushListener {
 
     private void touch(List<HotKey> keys) {
         byte[][] words = Stream.concat(
-                        Stream.of(InternalCommand.bytes("TOUCH")), keys.stream().map(each -> each.key))
+                        Stream.of(Words.word("TOUCH")), keys.stream().map(each -> each.key))
                 .toArray(byte[][]::new);
         send(RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(), reply -> {
             if (RedisProtocol.isError(reply)) {

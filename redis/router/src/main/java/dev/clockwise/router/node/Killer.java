@@ -69,19 +69,22 @@ final class Killer {
 
     /** The error with which a node answers; empty if its answer is no error. */
     private static CompletableFuture<String> errorOf(NodeConnection connection, String... words) {
-        return InternalCommand.send(connection, words).thenApply(reply -> "").exceptionally(problem -> {
-            InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
-            if (!failed.wasAnswered()) {
-                throw failed;
-            }
-            return failed.error();
-        });
+        return NodeClient.over(connection)
+                .ask(List.of(words))
+                .thenApply(reply -> "")
+                .exceptionally(problem -> {
+                    NodeClient.Failed failed = NodeClient.Failed.of(problem);
+                    if (!failed.wasAnswered()) {
+                        throw failed;
+                    }
+                    return failed.error();
+                });
     }
 
     /** A call that ends another connection. It reports whether that one is surely dead. */
     static Call call(ConnectionId id, Consumer<Boolean> dead) {
         return new OwnCall(
-                InternalCommand.frame(killing(id)),
+                OwnCall.encode(killing(id)),
                 reply -> dead.accept(!RedisProtocol.isError(reply)),
                 failure -> dead.accept(false));
     }

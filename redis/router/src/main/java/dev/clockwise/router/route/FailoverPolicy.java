@@ -8,8 +8,9 @@ import dev.clockwise.router.fleet.Readmission;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
     private static final Logger LOG = LoggerFactory.getLogger(FailoverPolicy.class);
 
     /** Does what {@code PEXPIRE … LT} does, which Redis has only from 7.0 on. */
-    private static final byte[] SHORTEN_LIFE = InternalCommand.bytes("local left = redis.call('pttl', KEYS[1])"
+    private static final byte[] SHORTEN_LIFE = Words.word("local left = redis.call('pttl', KEYS[1])"
             + " if left == -1 or left > tonumber(ARGV[1]) then redis.call('pexpire', KEYS[1], ARGV[1]) end");
 
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -121,21 +122,17 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
     private CompletionStage<?> wrote(Node owner, NodeConnection standIn, byte[] key) {
         written.computeIfAbsent(owner.id(), any -> new FailoverWrites(owner, life, clock))
                 .wrote(standIn.node(), key);
-        byte[] millis = InternalCommand.bytes(Long.toString(life.toMillis()));
-        CompletableFuture<Value> shortened = InternalCommand.send(
-                standIn, InternalCommand.bytes("EVAL"), SHORTEN_LIFE, InternalCommand.bytes("1"), key, millis);
+        byte[] millis = Words.word(Long.toString(life.toMillis()));
+        CompletableFuture<Value> shortened = NodeClient.over(standIn).ask("EVAL", SHORTEN_LIFE, "1", key, millis);
         CompletableFuture<?> unused = shortened
                 // The node may forbid scripts.
-                .exceptionallyCompose(problem -> InternalCommand.send(
-                        standIn, InternalCommand.bytes("PEXPIRE"), key, millis, InternalCommand.bytes("LT")))
+                .exceptionallyCompose(problem -> NodeClient.over(standIn).ask("PEXPIRE", key, millis, "LT"))
                 .whenComplete((done, problem) -> {
-                    if (problem != null
-                            && InternalCommand.Failed.of(problem).wasAnswered()
-                            && !warned.getAndSet(true)) {
+                    if (problem != null && NodeClient.Failed.of(problem).wasAnswered() && !warned.getAndSet(true)) {
                         LOG.warn(
                                 "keys at stand-in {} do not expire ({}): allow EVAL and PEXPIRE there",
                                 standIn.node().quotedId(),
-                                InternalCommand.Failed.of(problem).error());
+                                NodeClient.Failed.of(problem).error());
                     }
                 });
         return shortened.handle((done, problem) -> key); // the write stands, even if it does not expire
@@ -271,7 +268,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
             RoutingTable unused = loop.table();
             return Stages.all(nodes.stream()
                     .flatMap(node -> loop.shared(node).stream())
-                    .map(connection -> InternalCommand.send(connection, "PING"))
+                    .map(connection -> NodeClient.over(connection).ask("PING"))
                     .toList());
         });
     }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.wire.resp.Value;
 import io.netty.util.concurrent.Ticker;
@@ -195,7 +195,7 @@ final class FailoverWrites {
         NodeConnection connection = loop.to(returning);
         boolean flush = isOverflown();
         CompletableFuture<?> deleted =
-                flush ? InternalCommand.send(connection, FLUSHALL) : delete(connection, written(allStandIns()));
+                flush ? NodeClient.over(connection).ask(FLUSHALL) : delete(connection, written(allStandIns()));
         return deleted.thenRun(() -> over(flush));
     }
 
@@ -232,7 +232,7 @@ final class FailoverWrites {
             List<byte[]> words = new ArrayList<>();
             words.add(UNLINK);
             words.addAll(keys.subList(from, Math.min(keys.size(), from + BATCH)));
-            calls.add(InternalCommand.send(connection, words.toArray(new byte[0][])));
+            calls.add(NodeClient.over(connection).ask(words));
         }
         return Stages.all(calls);
     }

@@ -3,8 +3,8 @@ package dev.clockwise.router.sentinel;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.PrimaryTracker;
 import dev.clockwise.router.node.PushListener;
@@ -46,9 +46,10 @@ final class SentinelLink implements PushListener {
             NodeConnection open = open();
             // The leader of a failover has the new epoch early. Until the end, only the second reply has the new
             // address.
-            CompletableFuture<Value> master = InternalCommand.send(open, "SENTINEL", "MASTER", name);
-            CompletableFuture<Value> server = InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
-            CompletableFuture<Value> replicas = InternalCommand.send(open, "SENTINEL", "REPLICAS", name)
+            CompletableFuture<Value> master = NodeClient.over(open).ask("SENTINEL", "MASTER", name);
+            CompletableFuture<Value> server = NodeClient.over(open).ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+            CompletableFuture<Value> replicas = NodeClient.over(open)
+                    .ask("SENTINEL", "REPLICAS", name)
                     .exceptionally(forbidden -> new Value.Nothing());
             asked = CompletableFuture.allOf(master, server, replicas)
                     .thenApply(done -> answer(master.join(), server.join(), replicas.join()));
@@ -72,9 +73,10 @@ final class SentinelLink implements PushListener {
             NodeConnection fresh = NodeConnection.exclusive(
                     Node.of("Sentinel").withAddress(login), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
             fresh.listen(this);
-            CompletableFuture<?> unused = InternalCommand.send(fresh, "PSUBSCRIBE", "*")
+            CompletableFuture<?> unused = NodeClient.over(fresh)
+                    .ask("PSUBSCRIBE", "*")
                     .exceptionally(problem -> {
-                        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+                        NodeClient.Failed failed = NodeClient.Failed.of(problem);
                         if (failed.wasAnswered()) {
                             events.accept(SentinelGroup.DEAF, address + " (" + Failure.shown(failed.error()) + ")");
                         }
@@ -115,7 +117,7 @@ final class SentinelLink implements PushListener {
 
     /** Whether a Sentinel was reached, and has refused. */
     static boolean isRefusal(Throwable problem) {
-        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+        NodeClient.Failed failed = NodeClient.Failed.of(problem);
         return failed.wasAnswered() || isLogin(failed.error());
     }
 
@@ -125,7 +127,7 @@ final class SentinelLink implements PushListener {
 
     /** Why it gave no answer, with the remedy. */
     String why(Throwable problem) {
-        String error = InternalCommand.Failed.of(problem).error();
+        String error = NodeClient.Failed.of(problem).error();
         if (isLogin(error)) {
             return address + " refuses the login: add ?sentinel-password=PASSWORD to the address, or correct it";
         }

@@ -7,7 +7,7 @@ import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.resp.Value;
@@ -34,7 +34,7 @@ final class KeyCounts {
                 new JoinedReply(command.pending(), replies -> join(command, table, plan, replies, joiner), 2 * nodes);
         for (int i = 0; i < nodes; i++) {
             Plan.Part part = plan.parts().get(i);
-            Call reserved = joined.call(nodes + i, InternalCommand.frame(EXISTS), true);
+            Call reserved = joined.call(nodes + i, OwnCall.encode(EXISTS), true);
             command.session().send(command.session().connection(part.node()), reserved);
             backend.sendRead(command, part.node(), joined.call(i, part.frame(), true));
         }

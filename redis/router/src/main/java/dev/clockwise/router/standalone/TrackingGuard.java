@@ -5,8 +5,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,11 +51,11 @@ public final class TrackingGuard implements TableWatcher {
         }
     }
 
-    /** A quarter of the free memory, or a hundredth of a full server's, within fixed bounds. */
+    /** Returns a quarter of the free memory, or a hundredth of a full server's, within fixed bounds. */
     private static long limit(InfoReply memory) {
-        long most = memory.number("maxmemory");
-        long free = most - memory.number("used_memory");
-        return most == 0 ? LARGEST_LIMIT : Math.min(LARGEST_LIMIT, Math.max(most / 100, free / 4));
+        long max = memory.number("maxmemory");
+        long free = max - memory.number("used_memory");
+        return max == 0 ? LARGEST_LIMIT : Math.min(LARGEST_LIMIT, Math.max(max / 100, free / 4));
     }
 
     private final class Watch {
@@ -76,8 +75,8 @@ public final class TrackingGuard implements TableWatcher {
                 return;
             }
             CompletableFuture<?> unused = CompletableFuture.completedFuture("clients")
-                    .thenCompose(section -> ask("INFO", section))
-                    .thenCompose(info -> list(InfoReply.parse(info).number("tracking_clients")))
+                    .thenCompose(section -> client().info(section))
+                    .thenCompose(info -> list(info.number("tracking_clients")))
                     .thenCompose(listed -> closeStalled())
                     .whenComplete((done, problem) -> pollLater(problem == null));
         }
@@ -96,13 +95,13 @@ public final class TrackingGuard implements TableWatcher {
                 listedAt = trackingClients;
                 return CompletableFuture.completedFuture(null);
             }
-            List<String> words = new ArrayList<>(List.of("CLIENT", "LIST"));
+            List<String> words = new ArrayList<>();
             if (!all) {
                 words.add("ID");
                 trackers.forEach(each -> words.add(each.id()));
             }
-            return ask(words.toArray(String[]::new)).thenAccept(clients -> {
-                List<Tracker> found = ClientEntry.parseList(clients).stream()
+            return client().clients(words.toArray(String[]::new)).thenAccept(clients -> {
+                List<Tracker> found = clients.stream()
                         .filter(client -> client.name().isMover() && client.hasFlag('t'))
                         .map(client -> new Tracker(Long.toString(client.id()), client.address(), client.number("omem")))
                         .toList();
@@ -118,15 +117,14 @@ public final class TrackingGuard implements TableWatcher {
                     .toList();
             return slow.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : ask("INFO", "memory")
+                    : client().info("memory")
                             .thenAccept(info -> slow.stream()
-                                    .filter(each -> each.queuedBytes() > limit(InfoReply.parse(info)))
+                                    .filter(each -> each.queuedBytes() > limit(info))
                                     .forEach(this::close));
         }
 
         private void close(Tracker stalled) {
-            CompletableFuture<?> unused = InternalCommand.send(
-                            loop.to(node), "CLIENT", "KILL", "ID", stalled.id(), "ADDR", stalled.address())
+            CompletableFuture<?> unused = client().ask("CLIENT", "KILL", "ID", stalled.id(), "ADDR", stalled.address())
                     .thenRun(() -> LOG.warn(
                             "the mover at {} does not read, and {} bytes were queued for it at node {}: its tracking connection"
                                     + " is closed; resume the mover, or run clockwise move --cancel",
@@ -135,8 +133,8 @@ public final class TrackingGuard implements TableWatcher {
                             node.quotedId()));
         }
 
-        private CompletableFuture<String> ask(String... words) {
-            return InternalCommand.send(loop.to(node), words).thenApply(Object::toString);
+        private NodeClient client() {
+            return NodeClient.over(loop.to(node));
         }
     }
 }

@@ -8,15 +8,15 @@ import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.node.Role;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,8 @@ class ChangedConnectionsTest extends OnTwoServers {
             assertThat(client.ask("HELLO " + version)).contains("proto");
             assertThat(client.ask("SET k 1")).isEqualTo(OK);
         }
-        first.ask("CLIENT SETNAME " + Role.MOVER_NAME + 1); // else a health check may correct the fence before the kill
+        first.ask("CLIENT SETNAME " + ClientName.MOVER_PREFIX
+                + 1); // else a health check may correct the fence before the kill
         setFence(first, 7);
         assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
         for (TestClient client : clients) {
@@ -93,13 +94,15 @@ class ChangedConnectionsTest extends OnTwoServers {
                         unused -> {
                             NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
                             NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
-                            return InternalCommand.send(one, "BLPOP", "list", "0")
-                                    .applyToEither(InternalCommand.send(two, "BLPOP", "list", "0"), element -> element)
+                            return NodeClient.over(one)
+                                    .ask("BLPOP", "list", "0")
+                                    .applyToEither(NodeClient.over(two).ask("BLPOP", "list", "0"), element -> element)
                                     .thenCompose(element -> {
                                         (one.pending() > 0 ? one : two).abort();
                                         return Stages.all(IntStream.range(0, 20)
-                                                .mapToObj(i -> InternalCommand.send(
-                                                        loop.exclusive(node, RedisProtocol.RESP2), "PING"))
+                                                .mapToObj(
+                                                        i -> NodeClient.over(loop.exclusive(node, RedisProtocol.RESP2))
+                                                                .ask("PING"))
                                                 .toList());
                                     });
                         },

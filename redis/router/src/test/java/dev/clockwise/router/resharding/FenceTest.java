@@ -17,7 +17,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
@@ -35,6 +35,7 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -75,9 +76,8 @@ class FenceTest {
     }
 
     private static void put(TestClient server, String value) throws IOException {
-        server.send(TestClient.request(
-                InternalCommand.bytes("SET"), InternalCommand.bytes(Fence.KEY), InternalCommand.bytes(value)));
-        assertThat(server.read()).isEqualTo(InternalCommand.bytes(OK));
+        server.send(TestClient.request(Words.word("SET"), Words.word(Fence.KEY), Words.word(value)));
+        assertThat(server.read()).isEqualTo(Words.word(OK));
     }
 
     private Path write(long epoch) throws IOException {
@@ -414,7 +414,8 @@ class FenceTest {
         EventLoop loop = loops.loops().get(0);
         Dialer dialer = Sentinels.newDialer(loops, loop, PATIENT, Handshake.Step.NONE);
         CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
-                .thenComposeAsync(unfenced -> InternalCommand.send(mover(unfenced, 3), "SET", "k", "1"), loop);
+                .thenComposeAsync(
+                        unfenced -> NodeClient.over(mover(unfenced, 3)).ask("SET", "k", "1"), loop);
         assertThat(reply.join()).hasToString("OK");
         assertThat(direct.ask("INFO commandstats")).doesNotContain("getrange");
     }
@@ -425,11 +426,11 @@ class FenceTest {
             long[] version = {3};
             NodeConnection connection = NodeConnection.exclusive(
                     TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
-            CompletableFuture<?> old = InternalCommand.send(connection, "CLIENT", "GETNAME");
+            CompletableFuture<?> old = NodeClient.over(connection).ask("CLIENT", "GETNAME");
             version[0] = 4;
             connection.rename();
             return old.thenCombine(
-                    InternalCommand.send(connection, "CLIENT", "GETNAME"), (first, second) -> first + " " + second);
+                    NodeClient.over(connection).ask("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
         });
         assertThat(names.join()).matches(".*,version:3 .*,version:4");
     }
@@ -461,7 +462,7 @@ class FenceTest {
         CompletableFuture<Revision> late = source.nextAnswer();
         CompletableFuture<Long> raised = dial(source, dialer -> {
             NodeConnection connection = mover(dialer, 3);
-            return InternalCommand.send(connection, "FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
+            return NodeClient.over(connection).ask("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
         });
         await().until(() -> source.reads.get() == 1);
         source.nextAnswer().complete(at(7));

@@ -11,7 +11,6 @@ import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.hot.NearCacheOptions;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.redis.RedisRouter;
@@ -250,7 +249,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
                     CompletableFuture<Void> done = new CompletableFuture<>();
                     loop.to(node)
                             .send(new OwnCall(
-                                    InternalCommand.frame("PING"),
+                                    OwnCall.encode("PING"),
                                     pong -> done.complete(null),
                                     failure -> done.completeExceptionally(new IOException(failure.error()))));
                     return done;

@@ -276,9 +276,8 @@ public final class Admin implements AutoCloseable {
 
     /** Where it listens, as the beginning of what to ask: {@code http://127.0.0.1:7070}. */
     public String url() {
-        return scheme + "://"
-                + NetUtil.toSocketAddressString(
-                        address().getAddress().getHostAddress(), address().getPort());
+        String host = address().getAddress().getHostAddress();
+        return scheme + "://" + NetUtil.toSocketAddressString(host, address().getPort());
     }
 
     /** Whether the page opens with the lesson. Else it opens with the fleet. */

@@ -1,8 +1,5 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.inspect.OldValues;
-import dev.clockwise.router.command.session.Clients;
-import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;

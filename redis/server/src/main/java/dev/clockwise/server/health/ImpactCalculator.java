@@ -8,13 +8,13 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Route;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.reply.Words;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ final class ImpactCalculator {
                 || (membership != null && !(membership.isCalm() && faults.isEmpty()))) {
             method = Method.COUNTED;
             for (int i = 0; i < KeyShares.SAMPLE; i++) {
-                addKey(InternalCommand.bytes("key:" + i), 1.0 / KeyShares.SAMPLE);
+                addKey(Words.word("key:" + i), 1.0 / KeyShares.SAMPLE);
             }
         } else if (!faults.isEmpty()) {
             Balance balance = shares.get();

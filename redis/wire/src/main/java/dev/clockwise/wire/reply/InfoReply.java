@@ -1,24 +1,30 @@
 package dev.clockwise.wire.reply;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The fields of a reply to {@code INFO} or {@code CLUSTER INFO}. */
 public record InfoReply(Map<String, String> fields) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    private static final Pattern RUN_ID = Pattern.compile("\\S{1,64}");
 
     /** Parses the text of a reply. If a field is repeated, the first value is used. */
     public static InfoReply parse(String text) {
         Map<String, String> fields = new LinkedHashMap<>();
-        parseSections(text).values().forEach(section -> section.forEach(fields::putIfAbsent));
+        parseSections(text)
+                .values()
+                .forEach(section -> section.forEach((name, values) -> fields.putIfAbsent(name, values.get(0))));
         return new InfoReply(fields);
     }
 
     /** Returns the fields under each header, such as {@code # Server}, in order. Fields before any header are under "". */
-    public static Map<String, Map<String, String>> parseSections(String text) {
-        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+    public static Map<String, Map<String, List<String>>> parseSections(String text) {
+        Map<String, Map<String, List<String>>> sections = new LinkedHashMap<>();
         String header = "";
         for (String line : text.lines().toList()) {
             int colon = line.indexOf(':');
@@ -27,7 +33,8 @@ public record InfoReply(Map<String, String> fields) {
                 sections.putIfAbsent(header, new LinkedHashMap<>());
             } else if (colon > 0) {
                 sections.computeIfAbsent(header, absent -> new LinkedHashMap<>())
-                        .putIfAbsent(line.substring(0, colon), line.substring(colon + 1));
+                        .computeIfAbsent(line.substring(0, colon), absent -> new ArrayList<>())
+                        .add(line.substring(colon + 1));
             }
         }
         return sections;
@@ -45,6 +52,12 @@ public record InfoReply(Map<String, String> fields) {
     /** Returns the first unsigned integer in a field, or 0 if there is none. For {@code db0}, that is the key count. */
     public long number(String field) {
         return firstNumber(text(field));
+    }
+
+    /** Returns the id that the server has until it restarts. Its length is limited, because it is stored in the fence. */
+    public Optional<String> runId() {
+        Matcher id = RUN_ID.matcher(text("run_id"));
+        return id.lookingAt() ? Optional.of(id.group()) : Optional.empty();
     }
 
     /** Returns the product and its version, such as {@code Redis 7.0.15}. */

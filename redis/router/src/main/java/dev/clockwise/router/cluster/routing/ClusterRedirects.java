@@ -9,7 +9,6 @@ import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import io.netty.buffer.ByteBuf;
@@ -157,6 +156,6 @@ final class ClusterRedirects implements RedirectPolicy {
     }
 
     static void sendAndForget(NodeConnection connection, String command) {
-        connection.send(new OwnCall(InternalCommand.frame(command), reply -> {}, failure -> {}));
+        connection.send(new OwnCall(OwnCall.encode(command), reply -> {}, failure -> {}));
     }
 }

@@ -64,8 +64,8 @@ final class InfoText {
         for (String text : texts) {
             InfoReply.parseSections(text).forEach((section, fields) -> {
                 Map<String, List<String>> values = sections.computeIfAbsent(section, absent -> new LinkedHashMap<>());
-                fields.forEach((name, value) -> values.computeIfAbsent(name, absent -> new ArrayList<>())
-                        .add(value));
+                fields.forEach((name, found) -> values.computeIfAbsent(name, absent -> new ArrayList<>())
+                        .addAll(found));
             });
         }
         StringBuilder all = new StringBuilder();

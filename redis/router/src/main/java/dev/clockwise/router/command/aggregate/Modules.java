@@ -3,7 +3,8 @@ package dev.clockwise.router.command.aggregate;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,7 @@ public final class Modules {
     /** Asks by HELLO, which lists the same modules but needs no admin permission at the nodes. */
     public static void list(Command command, Backend backend) {
         List<Node> nodes = backend.planner().everyNode();
-        Broadcast.read(command, backend, nodes, () -> InternalCommand.frame("HELLO"), replies -> {
+        Broadcast.read(command, backend, nodes, () -> OwnCall.encode("HELLO"), replies -> {
             Map<String, Long> common = versions(replies[0]);
             for (ByteBuf reply : replies) {
                 Map<String, Long> versions = versions(reply);
@@ -49,7 +50,7 @@ public final class Modules {
 
     private static Value field(Value map, String name) {
         List<Value> pairs = map instanceof Value.Values values ? values.values() : List.of();
-        int index = pairs.indexOf(new Value.Text(InternalCommand.bytes(name)));
+        int index = pairs.indexOf(new Value.Text(Words.word(name)));
         return index < 0 ? new Value.Nothing() : pairs.get(index + 1);
     }
 }

@@ -5,7 +5,7 @@ import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.topology.text.Wording;
@@ -105,7 +105,7 @@ public final class NodeSettings {
                 command,
                 backend,
                 nodes,
-                () -> InternalCommand.frame(question),
+                () -> OwnCall.encode(question),
                 replies -> unchanged(command.client(), wanted, nodes, replies));
     }
 

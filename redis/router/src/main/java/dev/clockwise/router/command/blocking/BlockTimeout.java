@@ -1,6 +1,6 @@
 package dev.clockwise.router.command.blocking;
 
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.wire.reply.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -23,7 +23,7 @@ final class BlockTimeout {
         long millis = millis(command, words);
         if (millis > 0) {
             long left = Math.max(LEAST_MILLIS, millis - waitedMillis);
-            shortened[place(command, words)] = InternalCommand.bytes(
+            shortened[place(command, words)] = Words.word(
                     isInSeconds(command) ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
         }
         return shortened;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.command.blocking;
 
 import dev.clockwise.router.backend.DedicatedConnection;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,20 +16,14 @@ final class StreamEnds {
             int at = words.length - streams.size() + i;
             if (words[at].length == 1 && words[at][0] == '$') {
                 CompletableFuture<?> unused = connection
-                        .sendControl(
-                                "XREVRANGE",
-                                streams.get(i),
-                                InternalCommand.bytes("+"),
-                                InternalCommand.bytes("-"),
-                                InternalCommand.bytes("COUNT"),
-                                InternalCommand.bytes("1"))
+                        .sendControl("XREVRANGE", streams.get(i), "+", "-", "COUNT", "1")
                         .thenAccept(last -> words[at] = id(((Value.Values) last).values()));
             }
         }
     }
 
     private static byte[] id(List<Value> entries) {
-        return InternalCommand.bytes(
+        return Words.word(
                 entries.isEmpty()
                         ? "0-0"
                         : ((Value.Values) entries.get(0)).values().get(0).toString());

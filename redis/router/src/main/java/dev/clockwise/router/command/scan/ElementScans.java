@@ -7,9 +7,9 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyJoins;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -109,6 +109,6 @@ public final class ElementScans {
 
     /** It is above 0, and the same in all routers. The node's id does not count. */
     private static long mark(Node node) {
-        return 1 + Revision.digest(InternalCommand.bytes(MovingKeys.server(node))) % MARK_MASK;
+        return 1 + Revision.digest(Words.word(MovingKeys.server(node))) % MARK_MASK;
     }
 }

@@ -8,11 +8,12 @@ import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyJoins;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -110,7 +111,7 @@ public final class KeyListing {
             numbered = planner.table().version();
             String servers = planner.cursorEpoch() + " "
                     + planner.table().serving().stream().map(MovingKeys::server).toList();
-            long digest = Revision.digest(InternalCommand.bytes(servers));
+            long digest = Revision.digest(Words.word(servers));
             firstNumber = 1
                     + Math.floorMod(
                             digest, (1 << NODE_BITS) - planner.table().serving().size());
@@ -166,8 +167,8 @@ public final class KeyListing {
                 .toList();
         command.session().awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream()
-                .map(node -> InternalCommand.send(
-                        call -> backend.sendRead(command, node.node(), call), InternalCommand.frame("RANDOMKEY")))
+                .map(node -> NodeClient.over(call -> backend.sendRead(command, node.node(), call))
+                        .ask("RANDOMKEY"))
                 .toList();
         CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
             List<Value> found = new ArrayList<>();
@@ -183,7 +184,7 @@ public final class KeyListing {
                 }
             }
             if (found.isEmpty() && problem != null) {
-                command.pending().error(InternalCommand.Failed.of(problem).error());
+                command.pending().error(NodeClient.Failed.of(problem).error());
             } else {
                 chooseOrSearch(command, planner, found, unclear);
             }
@@ -213,8 +214,7 @@ public final class KeyListing {
                                 nodes.subList(first.cursor().hasNext() ? 0 : 1, nodes.size()));
                     })
                     .exceptionally(problem -> {
-                        command.pending()
-                                .error(InternalCommand.Failed.of(problem).error());
+                        command.pending().error(NodeClient.Failed.of(problem).error());
                         return null;
                     });
         }

@@ -12,10 +12,10 @@ import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.command.scan.ElementScans;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -61,7 +61,7 @@ final class Exec extends RelayedCall {
             RedirectPolicy redirects,
             @Nullable Runnable again,
             @Nullable Consumer<ByteBuf> part) {
-        super(command.pending(), InternalCommand.frame("EXEC"), false);
+        super(command.pending(), OwnCall.encode("EXEC"), false);
         this.client = command.client();
         this.redirects = redirects;
         this.to = to;
@@ -197,6 +197,6 @@ final class Exec extends RelayedCall {
     }
 
     private static boolean mayHoldError(ByteBuf reply) {
-        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(InternalCommand.bytes("\r\n-")), reply.slice()) >= 0;
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(Words.word("\r\n-")), reply.slice()) >= 0;
     }
 }

@@ -12,13 +12,13 @@ import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
@@ -373,7 +373,7 @@ public final class Transaction {
                 queued = commands;
                 keys = named;
                 bytes = size;
-                exec.retryWith(InternalCommand.bytes("EXEC"));
+                exec.retryWith(Words.word("EXEC"));
             }
         };
     }

@@ -8,7 +8,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
@@ -16,6 +16,7 @@ import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayDeque;
@@ -92,7 +93,8 @@ final class ReplicatedFlush implements Replicator.Waiter {
         } else {
             NodeConnection connection = command.session().connection(nodes.getFirst());
             open = 1;
-            await(InternalCommand.send(connection, cursor.nextCommand(KEYS_PER_PAGE))
+            await(NodeClient.over(connection)
+                    .ask(cursor.nextCommand(KEYS_PER_PAGE))
                     .thenCompose(page -> delete(connection, cursor.advance(page))));
         }
     }
@@ -102,7 +104,7 @@ final class ReplicatedFlush implements Replicator.Waiter {
             cursor = ScanCursor.ofKeys();
             nodes.removeFirst();
         }
-        List<byte[]> words = new ArrayList<>(List.of(InternalCommand.bytes("UNLINK")));
+        List<byte[]> words = new ArrayList<>(List.of(Words.word("UNLINK")));
         RoutingTable now = command.session().loop().table();
         for (Value found : page) {
             byte[] key = ((Value.Text) found).bytes();
@@ -123,7 +125,7 @@ final class ReplicatedFlush implements Replicator.Waiter {
         }
         return words.size() == 1
                 ? CompletableFuture.completedFuture(new Value.Nothing())
-                : InternalCommand.send(connection, words.toArray(byte[][]::new));
+                : NodeClient.over(connection).ask(words);
     }
 
     private void await(CompletableFuture<Value> reply) {
@@ -131,7 +133,7 @@ final class ReplicatedFlush implements Replicator.Waiter {
             if (failure == null) {
                 copied(0);
             } else {
-                failed(InternalCommand.Failed.of(failure).error());
+                failed(NodeClient.Failed.of(failure).error());
             }
         });
     }

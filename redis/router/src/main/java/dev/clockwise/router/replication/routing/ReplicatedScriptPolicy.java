@@ -3,9 +3,8 @@ package dev.clockwise.router.replication.routing;
 import dev.clockwise.Node;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.replication.Link;
 import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import java.util.HashSet;
@@ -31,12 +30,8 @@ public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPol
     public CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
         ScriptCatalog.Wrapped wrapped = catalog.wrap(script);
         return CompletableFuture.allOf(
-                        InternalCommand.send(
-                                connection,
-                                InternalCommand.bytes("SCRIPT"),
-                                InternalCommand.bytes("LOAD"),
-                                wrapped.text()),
-                        NodeScript.registerScript(Link.over(connection::send), wrapped.clientSha(), wrapped.sha()))
+                        NodeClient.over(connection).ask("SCRIPT", "LOAD", wrapped.text()),
+                        NodeScript.registerScript(NodeClient.over(connection), wrapped.clientSha(), wrapped.sha()))
                 .handle((done, problem) -> problem == null);
     }
 }

@@ -12,8 +12,8 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.replication.Link;
 import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.ScriptWrapper;
@@ -124,7 +124,7 @@ public final class ReplicatedScripts {
     }
 
     private CompletableFuture<Void> lookUp(String sha, Holder at, CompletableFuture<Boolean> found) {
-        return NodeScript.findScript(Link.over(loop.to(at.node())::send), sha).thenAccept(reply -> {
+        return NodeScript.findScript(NodeClient.over(loop.to(at.node())), sha).thenAccept(reply -> {
             if (reply instanceof Value.Text wrappedSha) {
                 catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));
                 found.complete(true);

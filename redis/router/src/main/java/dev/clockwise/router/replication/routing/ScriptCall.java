@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.wire.command.CommandKind;
@@ -76,16 +76,13 @@ final class ScriptCall extends RelayedCall {
             super.answered(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
             return;
         }
-        CompletableFuture<?> unused = InternalCommand.send(
-                        command.session().connection(node),
-                        InternalCommand.bytes("SCRIPT"),
-                        InternalCommand.bytes("LOAD"),
-                        ByteBufUtil.getBytes(request.argument(1)))
+        CompletableFuture<?> unused = NodeClient.over(command.session().connection(node))
+                .ask("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
                 .whenComplete((sha, problem) -> command.pending()
                         .error(
                                 problem == null
                                         ? error.substring(1).strip()
-                                        : InternalCommand.Failed.of(problem).error()));
+                                        : NodeClient.Failed.of(problem).error()));
     }
 
     @Override
