@@ -58,10 +58,6 @@ final class ProgramClient {
                 ask("HELLO".getBytes(StandardCharsets.US_ASCII), "3".getBytes(StandardCharsets.US_ASCII));
     }
 
-    boolean isClosed() {
-        return closed;
-    }
-
     /** The reply to a request; a call that was cancelled before it was sent is not sent. */
     CompletableFuture<Value> ask(byte[]... words) {
         return ask(any -> null, words);

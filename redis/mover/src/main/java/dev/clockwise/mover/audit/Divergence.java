@@ -12,8 +12,4 @@ import java.util.List;
  * @param examples the first differences, for people
  */
 public record Divergence(
-        long compared, long differing, long missingAtPrimary, long unconfirmed, List<String> examples) {
-
-    /** Without replication. */
-    public static final Divergence NONE = new Divergence(0, 0, 0, 0, List.of());
-}
+        long compared, long differing, long missingAtPrimary, long unconfirmed, List<String> examples) {}

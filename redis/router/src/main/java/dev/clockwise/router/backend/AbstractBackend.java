@@ -96,7 +96,10 @@ public abstract class AbstractBackend implements Backend {
     public final void send(Command command, ReplyJoiner joiner) {
         switch (command.treatment()) {
             case KEYED, SPLIT -> sendKeyed(command, joiner);
-            case EVERY -> broadcast(command, joiner);
+            case EVERY -> {
+                scripts.record(command.spec(), command.request());
+                broadcast(command, joiner);
+            }
             case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
             default -> throw new IllegalArgumentException(command.spec().name() + " cannot be sent by a plan");
         }
@@ -109,7 +112,7 @@ public abstract class AbstractBackend implements Backend {
 
     /** Sends a command to every node. */
     protected void broadcast(Command command, ReplyJoiner joiner) {
-        scripts.record(command.spec(), command.request());
+
         switch (command.spec().name()) {
             case "script|kill", "function|kill" -> kill(command, plan(command), joiner);
             default -> sendPlan(command, plan(command), joiner);

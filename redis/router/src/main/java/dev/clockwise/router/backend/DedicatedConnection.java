@@ -2,10 +2,12 @@ package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
+import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
@@ -17,6 +19,7 @@ import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -87,9 +90,30 @@ public final class DedicatedConnection {
         return NodeClient.over(connection).ask(command, List.of(Words.command(arguments)));
     }
 
-    /** Sends a client's WATCH. */
-    public void watch(ClientSession session, Call watch) {
-        session.send(connection, watch.countedAs(CommandKind.KEYLESS));
+    /** Sends a client's WATCH. The client receives the result, unless an interceptor returns true. */
+    public void watch(Command watch, Predicate<ByteBuf> interceptReply, Predicate<Failure> interceptFailure) {
+        if (!watch.spec().name().equals("watch")) {
+            throw new IllegalArgumentException(watch.spec().name() + " must be sent through the backend");
+        }
+        Call call = new RelayedCall(watch.pending(), watch.request().frame().retainedDuplicate(), false) {
+            @Override
+            protected void answered(ByteBuf reply) {
+                if (interceptReply.test(reply)) {
+                    reply.release();
+                } else {
+                    super.answered(reply);
+                }
+            }
+
+            @Override
+            protected void failed(Failure failure) {
+                abort(); // EXEC must not run without the watch
+                if (!interceptFailure.test(failure)) {
+                    super.failed(failure);
+                }
+            }
+        };
+        watch.session().send(connection, call.countedAs(CommandKind.KEYLESS));
     }
 
     /** Ends the watch, releases the connection, and then runs an action. */

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public interface RedirectPolicy {
     RedirectPolicy NONE = new RedirectPolicy() {};
 
+    /** Returns whether a sent transaction must stay in memory for a retry. */
+    default boolean mayRetry() {
+        return false;
+    }
+
     /** Returns the redirect in an error reply; null if the client must receive the error. */
     default @Nullable Redirect parse(String error) {
         return null;

@@ -10,6 +10,11 @@ import java.util.concurrent.CompletableFuture;
 public interface ScriptPolicy {
     ScriptPolicy DEFAULT = new ScriptPolicy() {};
 
+    /** Returns whether all nodes need the scripts again before this backend takes over from a table. */
+    default boolean needsFullLoad(RoutingTable before) {
+        return false;
+    }
+
     /** Returns the nodes that need the scripts again after a table change, although they are not new. */
     default Set<Node> staleNodes(RoutingTable before, RoutingTable now) {
         return Set.of();

@@ -163,9 +163,9 @@ public final class Scripts implements TableWatcher {
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
         ScriptPolicy policy = policies.apply(next);
-        Set<Node> stale = policy.staleNodes(present, next);
+
         return Stages.all(next.activeOrJoining().stream()
-                .filter(node -> !present.isActive(node) || stale.contains(node))
+                .filter(node -> !present.isActive(node) || policy.needsFullLoad(present))
                 .map(node -> carry(present, node, policy))
                 .toList());
     }

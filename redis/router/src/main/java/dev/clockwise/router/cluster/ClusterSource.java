@@ -2,6 +2,7 @@ package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ClusterFeed;
+import dev.clockwise.router.fleet.ConnectionPolicy;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.NodeAddress;
@@ -415,5 +416,16 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             feed.close();
             loops.close();
         }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    @Override
+    public ConnectionPolicy connectionPolicy() {
+        return new ClusterConnectionPolicy(this);
     }
 }

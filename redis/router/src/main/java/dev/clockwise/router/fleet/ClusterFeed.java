@@ -40,4 +40,7 @@ public interface ClusterFeed {
 
     /** Returns whether a reply to {@code CLUSTER MYID} names a member of this cluster. */
     boolean hasNodeId(String id);
+
+    /** Returns the policy for connections to the cluster's nodes. */
+    ConnectionPolicy connectionPolicy();
 }

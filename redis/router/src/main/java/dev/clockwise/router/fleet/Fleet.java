@@ -81,22 +81,15 @@ public final class Fleet implements AutoCloseable {
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
                 new Loops());
         Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
-        PrimaryWatch primaries = new PrimaryWatch(loops.values());
+        ConnectionPolicy connections = connectionPolicy(greeting);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
-                    environment,
-                    loop,
-                    options.nodes(),
-                    doubtful,
-                    lastStep(loop, primaries, greeting),
-                    sentinels::tracker);
-            loops.put(
-                    loop,
-                    new FleetLoop(environment, loop, dialer, sentinels, state, cluster, primaries, loops.isEmpty()));
+                    environment, loop, options.nodes(), doubtful, connections.handshake(loop), sentinels::tracker);
+            loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, connections, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
-        checks = new HealthChecks(controlLoop(), state, primaries, options.checks());
+        checks = new HealthChecks(controlLoop(), state, connections, options.checks());
         accepted = state.table();
         waits.changed(accepted, controlLoop());
         HoldDeadline deadline = new HoldDeadline(
@@ -125,17 +118,18 @@ public final class Fleet implements AutoCloseable {
         return new Fleet(source, environment, options, readmission, greeting);
     }
 
-    /** A cluster needs no fence, because its nodes redirect what is not theirs. */
-    private Handshake.Step lastStep(
-            EventLoop loop, PrimaryWatch primaries, BiConsumer<Handshake, RoutingTable> greeting) {
-        ClusterFeed feed = cluster;
-        if (feed == null) {
-            return new Fencing(source, loop, options.nodes(), highestFence, handshake -> {
-                primaries.greet(handshake);
-                greeting.accept(handshake, tableOf(handshake));
-            });
+    private ConnectionPolicy connectionPolicy(BiConsumer<Handshake, RoutingTable> greeting) {
+        if (cluster != null) {
+            return cluster.connectionPolicy();
         }
-        return new ClusterHandshake(feed);
+        return new PrimaryWatch(
+                loops.values(),
+                (loop, roleCheck) -> new Fencing(
+                        source,
+                        loop,
+                        options.nodes(),
+                        highestFence,
+                        roleCheck.andThen(handshake -> greeting.accept(handshake, tableOf(handshake)))));
     }
 
     /** A connection to a new node is opened before the table that has the node is published. */

@@ -51,7 +51,7 @@ public final class FleetLoop {
     private final Dialer dialer;
     private final Sentinels sentinels;
     private final FleetState state;
-    private final @Nullable ClusterFeed cluster;
+    private final ConnectionPolicy policy;
     private final NodeObserver observer;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private final ConnectionPool pool = new ConnectionPool(this);
@@ -97,17 +97,16 @@ public final class FleetLoop {
             Dialer dialer,
             Sentinels sentinels,
             FleetState state,
-            @Nullable ClusterFeed cluster,
-            PrimaryWatch primaries,
+            ConnectionPolicy policy,
             boolean first) {
-        this.cluster = cluster;
+        this.policy = policy;
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
         this.sentinels = sentinels;
         this.state = state;
         NodeObserver health = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
-        this.observer = cluster == null ? primaries.observer(this, health) : health;
+        this.observer = policy.observer(this, health);
         this.table = state.table();
     }
 
@@ -161,9 +160,7 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
-        if (cluster != null) {
-            dropReplaced(cluster);
-        }
+        policy.onTopologyChange(this);
         coming.removeIf(next -> next.version() <= table.version());
         shared.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
@@ -185,18 +182,14 @@ public final class FleetLoop {
         pool.rename();
     }
 
-    /** A replaced primary may wake and say OK to writes that are then lost. So nothing more is read from it. */
-    private void dropReplaced(ClusterFeed feed) {
-        disconnect(ClusterFeed.REPLACED, connection -> feed.isReplaced(connection.node()));
-    }
-
     /** Ends the channels of some connections to a node. The shared ones connect again. */
     void disconnect(Node node, String why, Predicate<NodeConnection> which) {
         disconnect(
                 why, connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && which.test(connection));
     }
 
-    void disconnect(String why, Predicate<NodeConnection> which) {
+    /** Ends the channels of the selected connections. The shared ones connect again. */
+    public void disconnect(String why, Predicate<NodeConnection> which) {
         Stream.concat(allShared().stream(), exclusive.stream())
                 .filter(which)
                 .toList()

@@ -20,7 +20,7 @@ final class HealthChecks implements AutoCloseable {
 
     private final FleetLoop loop;
     private final FleetState state;
-    private final PrimaryWatch primaries;
+    private final ConnectionPolicy policy;
     private final long periodNanos;
     /** Nodes that have not answered the last check. */
     private final Set<String> asked = new HashSet<>();
@@ -29,8 +29,8 @@ final class HealthChecks implements AutoCloseable {
     private volatile boolean closed;
 
     /** Checks from an event loop on, unless they are off. */
-    HealthChecks(FleetLoop loop, FleetState state, PrimaryWatch primaries, Checks checks) {
-        this.primaries = primaries;
+    HealthChecks(FleetLoop loop, FleetState state, ConnectionPolicy policy, Checks checks) {
+        this.policy = policy;
         this.loop = loop;
         this.state = state;
         Duration period = checks.period();
@@ -60,15 +60,11 @@ final class HealthChecks implements AutoCloseable {
             } else if (asked.add(node.id())) {
                 connection.send(ping(node));
                 connection.maintain();
-                if (!loop.adoptedTable().isCluster()) {
-                    primaries.check(connection, false);
-                }
+                policy.onHealthCheck(loop, node);
             }
         }
-        if (!loop.adoptedTable().isCluster()) {
-            // The target of a move gets no command whose refusal would show a failover.
-            loop.table().joining().forEach(node -> primaries.check(loop.to(node), false));
-        }
+        // The target of a move gets no command whose refusal would show a failover.
+        loop.table().joining().forEach(node -> policy.onHealthCheck(loop, node));
     }
 
     private Call ping(Node node) {

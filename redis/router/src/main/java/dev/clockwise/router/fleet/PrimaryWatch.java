@@ -8,34 +8,54 @@ import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.wire.reply.InfoReply;
+import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Notices that a node's address leads to another server, or should: its server has become a replica, has gone silent, or has
  * a new run id. Then the connections to the old server end in all event loops. Thread-safe.
  */
-final class PrimaryWatch {
+final class PrimaryWatch implements ConnectionPolicy {
 
     private static final String REPLICA = "it is a replica: let its address lead to the primary";
 
     private final Collection<FleetLoop> loops;
+    private final BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing;
     private final Set<Endpoint> asked = ConcurrentHashMap.newKeySet();
 
     /** The run id that each address has led to last. */
     private final Map<String, String> runs = new ConcurrentHashMap<>();
 
-    /** The collection may be filled later, before any loop connects. */
-    PrimaryWatch(Collection<FleetLoop> loops) {
+    /**
+     * Creates the policy of standalone servers.
+     *
+     * @param loops may be filled later, before any loop connects
+     * @param fencing creates a loop's fence check, which runs the given role check first
+     */
+    PrimaryWatch(Collection<FleetLoop> loops, BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing) {
         this.loops = loops;
+        this.fencing = fencing;
+    }
+
+    @Override
+    public Handshake.Step handshake(EventLoop loop) {
+        return fencing.apply(loop, this::greet);
+    }
+
+    @Override
+    public void onHealthCheck(FleetLoop loop, Node node) {
+        check(loop.to(node), false);
     }
 
     /** Refuses a replica, and compares run ids. A name may lead to the old primary for a while after a failover. */
-    void greet(Handshake handshake) {
+    private void greet(Handshake handshake) {
         CompletableFuture<?> unused = handshake
                 .client()
                 .info("replication")
@@ -73,7 +93,7 @@ final class PrimaryWatch {
      *
      * @param refusedWrite whether the server has answered READONLY. That decides if it does not report its role
      */
-    void check(NodeConnection connection, boolean refusedWrite) {
+    private void check(NodeConnection connection, boolean refusedWrite) {
         Node node = connection.node();
         if (connection.isReady() && asked.add(Endpoint.of(node))) {
             String run = connection.runId();
@@ -97,7 +117,8 @@ final class PrimaryWatch {
     }
 
     /** Hears of the shared connections of a loop, and passes all on. */
-    NodeObserver observer(FleetLoop loop, NodeObserver next) {
+    @Override
+    public NodeObserver observer(FleetLoop loop, NodeObserver next) {
         return new NodeObserver() {
             @Override
             public void connected(Node node) {

@@ -20,6 +20,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.cluster.routing.ClusterBackend;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.ConnectionPool;
+import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -55,8 +56,13 @@ class BackendBoundaryTest {
                     NearCache.class,
                     NearReads.class));
 
-    private static final ArchRule NO_BYPASS =
-            noClasses().should().dependOnClassesThat(TRANSPORT).orShould().accessTargetWhere(signatureHas(TRANSPORT));
+    private static final ArchRule NO_BYPASS = noClasses()
+            .should()
+            .dependOnClassesThat(TRANSPORT)
+            .orShould()
+            .accessTargetWhere(signatureHas(TRANSPORT))
+            .orShould()
+            .callMethod(FleetLoop.class, "shared", Node.class);
     private static final ArchRule NO_IMPLEMENTATION = noClasses()
             .should()
             .dependOnClassesThat(IMPLEMENTATION)
@@ -64,7 +70,8 @@ class BackendBoundaryTest {
             .accessTargetWhere(signatureHas(IMPLEMENTATION))
             .orShould()
             .accessTargetWhere(DescribedPredicate.describe(
-                    "the mode is tested", access -> access.getName().matches("isCluster|replication|storedReplicas")));
+                    "the mode is tested",
+                    access -> access.getName().matches("isCluster|replication|storedReplicas|sentinelStatus")));
 
     /** A value that is only passed from one call to the next is not a dependency of the class. */
     private static DescribedPredicate<JavaAccess<?>> signatureHas(DescribedPredicate<JavaClass> type) {

@@ -133,6 +133,11 @@ final class ClusterRedirects implements RedirectPolicy {
     }
 
     @Override
+    public boolean mayRetry() {
+        return true;
+    }
+
+    @Override
     public Duration failoverWait() {
         return cluster.failoverWait();
     }

@@ -49,7 +49,7 @@ final class Exec extends RelayedCall {
     /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
     private boolean begun;
 
-    /** Sends the transaction again after a redirect; null if it was watched. */
+    /** Sends the transaction again after a redirect; null if it was watched or cannot be redirected. */
     private final @Nullable Runnable again;
 
     /** Takes the reply in place of the client, if the transaction is split. */

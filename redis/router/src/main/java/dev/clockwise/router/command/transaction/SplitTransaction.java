@@ -18,12 +18,12 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +58,14 @@ final class SplitTransaction {
                     continue;
                 }
                 List<Place> places = new ArrayList<>();
+                Map<String, List<byte[]>> keysByNode = new HashMap<>();
+                for (int i = 0; i < command.keys().size(); i++) {
+                    keysByNode
+                            .computeIfAbsent(plan.nodeOfKey(i).id(), absent -> new ArrayList<>())
+                            .add(command.keys().get(i));
+                }
                 for (Plan.Part part : plan.parts()) {
-                    List<byte[]> keys = IntStream.range(0, command.keys().size())
-                            .filter(key -> plan.nodeOfKey(key).equals(part.node()))
-                            .mapToObj(command.keys()::get)
-                            .toList();
+                    List<byte[]> keys = keysByNode.getOrDefault(part.node().id(), List.of());
                     places.add(add(part.node(), QueuedCommand.of(part.frame(), command.spec(), keys)));
                 }
                 steps.add(new Step(command.spec(), plan.join() == Gather.NONE ? null : plan, places));

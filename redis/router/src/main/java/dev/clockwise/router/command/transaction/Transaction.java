@@ -8,10 +8,7 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Plan;
@@ -21,7 +18,6 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
-import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -162,25 +158,10 @@ public final class Transaction {
         watching = true;
         version = planner.table().version();
         client.session().awaitReplies();
-        Call call = new RelayedCall(command.pending(), command.request().frame().retainedDuplicate(), false) {
-            @Override
-            protected void answered(ByteBuf reply) {
-                if (skipWatch(command, backend, backend.redirects().parse(reply), to.node())) {
-                    reply.release();
-                } else {
-                    super.answered(reply);
-                }
-            }
-
-            @Override
-            protected void failed(Failure failure) {
-                to.abort(); // EXEC must not be done without it
-                if (!skipWatch(command, backend, backend.redirects().after(failure, true), to.node())) {
-                    super.failed(failure);
-                }
-            }
-        };
-        to.watch(client.session(), call);
+        to.watch(
+                command,
+                reply -> skipWatch(command, backend, backend.redirects().parse(reply), to.node()),
+                failure -> skipWatch(command, backend, backend.redirects().after(failure, true), to.node()));
     }
 
     /** A redirected WATCH counts as touched. Returns false if the client must get the error. */
@@ -350,7 +331,8 @@ public final class Transaction {
 
     /** Sends the whole transaction to one node. */
     private void send(DedicatedConnection to, Command exec, Backend backend) {
-        Exec call = Exec.whole(exec, to, backend.redirects(), watching ? null : restoring(exec));
+        Exec call = Exec.whole(
+                exec, to, backend.redirects(), watching || !backend.redirects().mayRetry() ? null : restoring(exec));
         pinned = null;
         submit(exec, backend, List.of(call.toPart(queued)));
     }

@@ -14,10 +14,16 @@ import java.util.concurrent.CompletableFuture;
 /** Keeps the wrapped form of each script loaded at the nodes of a replicated ring. Thread-safe. */
 public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPolicy {
 
-    /** All nodes lack the wrapped scripts when replication begins. Later, a node misses loads while it is out of sync. */
+    /** All nodes lack the wrapped scripts when replication begins. */
+    @Override
+    public boolean needsFullLoad(RoutingTable before) {
+        return before.membership() == null;
+    }
+
+    /** A node misses loads while it is out of sync. */
     @Override
     public Set<Node> staleNodes(RoutingTable before, RoutingTable now) {
-        if (before.membership() == null) {
+        if (needsFullLoad(before)) {
             return Set.copyOf(now.activeOrJoining());
         }
         Set<Node> returned = new HashSet<>(now.serving());
