@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PlanPage {
 
     /** Four arcs to a degree. More would look like noise. */
-    private static final int MOST_ARCS = 1_440;
+    private static final int MAX_ARCS = 1_440;
 
     private final PlanReport report;
 
@@ -27,7 +27,7 @@ final class PlanPage {
     }
 
     String html(Movement drawn) {
-        String plan = Json.render(json -> json.object("frame", () -> new Frame(drawn, MOST_ARCS).write(json))
+        String plan = Json.render(json -> json.object("frame", () -> new Frame(drawn, MAX_ARCS).write(json))
                 .array("changes", report.changes().sentences(), json::text)
                 .text("warning", report.warning())
                 .objects("tables", List.copyOf(tables().entrySet()), table -> {

@@ -50,7 +50,7 @@ class NodeSubscriptionsTest {
         }
     }
 
-    /** A node that says nothing may have nothing to say, or have stopped: whoever listens is not left in doubt for long. */
+    /** A stopped node looks like an idle one, so the router detects it with a periodic PING. */
     @Test
     void subscribersOfANodeThatStopsAreClosed(@TempDir Path own) throws Exception {
         try (RedisServer node = RedisServer.start();
