@@ -1,4 +1,4 @@
-# The same caches and a fifth.
+# four-caches.yaml with a fifth node added.
 clockwise: 1
 epoch: 8
 placement: { type: ring, points: 160 }

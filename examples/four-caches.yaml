@@ -1,4 +1,4 @@
-# Four caches of equal weight, each key at one of them.
+# Four cache nodes of equal weight, with one copy of each key.
 clockwise: 1
 epoch: 7
 placement: { type: ring, points: 160 }

@@ -1,4 +1,4 @@
-# The ring of many a blog post, as data: the first 4 bytes of MD5, 100 points a node labelled "n0#0", "n0#1", …
+# A typical custom ring: the first 4 bytes of MD5, and 100 points per node labeled "n0#0", "n0#1", and so on.
 # With the keys of examples/make-keys, n0 to n3 hold 25188, 25157, 24060 and 25595 of the 100,000.
 clockwise: 1
 placement:

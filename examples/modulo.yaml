@@ -1,4 +1,4 @@
-# What to compare with: the position modulo the number of nodes.
+# Modulo hashing, as a baseline for comparisons.
 clockwise: 1
 placement: { type: modulo }
 nodes:

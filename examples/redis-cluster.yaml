@@ -1,4 +1,4 @@
-# Three masters of a Redis Cluster with their slots, as CLUSTER SLOTS tells them.
+# Three Redis Cluster primaries with their slots, as reported by CLUSTER SLOTS.
 clockwise: 1
 epoch: 1
 placement: { type: slot-table }

@@ -1,4 +1,4 @@
-# A client that was meant to agree with sessions.yaml, but takes three points of each digest where four are meant.
+# A faulty client for sessions.yaml: it takes three points from each digest instead of four.
 clockwise: 1
 epoch: 1
 placement:

@@ -1,4 +1,4 @@
-# Four caches whose points are planned and kept here: plan -t … --add NODE --save FILE plans them anew.
+# Four cache nodes with planned points. To update the points, use: clockwise plan -t … --add NODE --save FILE
 clockwise: 1
 epoch: 1
 placement: { type: tokens }

@@ -1,4 +1,4 @@
-# Two pools of a twemproxy, for clockwise import.
+# A twemproxy configuration with two pools, for trying clockwise import.
 sessions:
   listen: 127.0.0.1:22121
   hash: fnv1a_64

@@ -1,5 +1,5 @@
-# Three etcd members for the topology. Replace ETCD_IMAGE by the etcd project's image.
-# There are no users and no TLS. The policy admits only pods with the label clockwise-store: client.
+# A three-member etcd for the topology. Replace ETCD_IMAGE with the official etcd image.
+# Authentication and TLS are off. The network policy admits only pods labeled clockwise-store: client.
 apiVersion: v1
 kind: Service
 metadata: { name: etcd }

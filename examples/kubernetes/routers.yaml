@@ -1,9 +1,9 @@
-# Three routers on the etcd of etcd.yaml. docs/install.md has the steps.
+# Three routers that use the etcd from etcd.yaml. See docs/reference/installation.md.
 apiVersion: v1
 kind: Secret
 metadata: { name: clockwise }
 stringData:
-  # Replace the token, and the password's hash by the output of: clockwise password
+  # Replace the token with a random secret, and the password hash with the output of: clockwise password
   server.yaml: |
     clockwise: 1
     admin:

@@ -1,4 +1,4 @@
-# For promtool test rules. In each test all is well for ten minutes. Then the condition begins, and its alert must fire.
+# Run with promtool test rules. Each test is healthy for ten minutes, then injects a condition and expects its alert.
 rule_files: [alerts.yaml]
 tests:
   - interval: 1m
@@ -11,7 +11,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: clockwise, instance: r1 }
             exp_annotations:
-              summary: "Router r1 does not answer."
+              summary: "Router r1 is not responding."
               description: "Check its process, its admin port and the token."
   - interval: 1m
     input_series:
@@ -23,8 +23,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: clockwise }
             exp_annotations:
-              summary: "Prometheus knows no router."
-              description: "Check that routers run, and that their job is called clockwise."
+              summary: "Prometheus has no Clockwise targets."
+              description: "Check that the routers are running and that their scrape job is named clockwise."
   - interval: 1m
     input_series:
       - { series: 'clockwise_readable_ratio{cluster="cache"}', values: 1x9 0.75x9 }
@@ -36,7 +36,7 @@ tests:
           - exp_labels: { severity: critical, cluster: cache }
             exp_annotations:
               summary: "Reads fail for 25% of the keys of cache."
-              description: "clockwise status names the cause and the next step."
+              description: "Run clockwise status for the cause and the next step."
   - interval: 1m
     input_series:
       - { series: 'clockwise_writable_ratio{cluster="cache"}', values: 1x9 0.5x9 }
@@ -48,7 +48,7 @@ tests:
           - exp_labels: { severity: critical, cluster: cache }
             exp_annotations:
               summary: "Writes fail for 50% of the keys of cache."
-              description: "clockwise status names the cause and the next step."
+              description: "Run clockwise status for the cause and the next step."
   - interval: 1m
     input_series:
       - { series: 'clockwise_health_problems{cluster="cache",cause="foreign-seed"}', values: 0x9 1x9 }
@@ -60,7 +60,7 @@ tests:
           - exp_labels: { severity: warning, cause: foreign-seed, cluster: cache }
             exp_annotations:
               summary: "cache is degraded: foreign-seed."
-              description: "clockwise status names the cause and the next step."
+              description: "Run clockwise status for the cause and the next step."
   - interval: 1m
     input_series:
       - { series: 'clockwise_node_up{cluster="cache",node="a",instance="r1"}', values: 1x9 0x9 }
@@ -75,7 +75,7 @@ tests:
           - exp_labels: { severity: critical, cluster: cache, node: a }
             exp_annotations:
               summary: "Node a of cache is down. It owns 25% of the keys."
-              description: "At least one router cannot reach it. /ready there gives the cause. Start the node, or replace it."
+              description: "At least one router cannot reach it. See /ready on that router for the cause. Start the node, or replace it."
   - interval: 1m
     input_series:
       - { series: 'clockwise_node_sync_state{cluster="cache",node="a",state="in-sync"}', values: 1x9 stale }
@@ -88,7 +88,7 @@ tests:
           - exp_labels: { severity: warning, cluster: cache, node: a }
             exp_annotations:
               summary: "Node a of cache is not in sync."
-              description: "Its keys have one copy fewer. Routers refill it when it answers. /topology shows the progress."
+              description: "Its keys have one copy fewer. Routers resync it when it is reachable again. /topology shows the progress."
   - interval: 1m
     input_series:
       - { series: 'clockwise_replication_unavailable_ratio{cluster="cache"}', values: 0x9 0.1x9 }
@@ -111,8 +111,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, cluster: cache }
             exp_annotations:
-              summary: "A failover or the return of a node in cache cannot go on."
-              description: "replication.problem in /topology says why."
+              summary: "A failover or node rejoin in cache is blocked."
+              description: "replication.problem in /topology gives the reason."
   - interval: 1m
     input_series:
       - { series: 'clockwise_move_running{cluster="cache"}', values: 0x9 1x9 }
@@ -123,8 +123,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: info, cluster: cache }
             exp_annotations:
-              summary: "A move is under way in cache."
-              description: "If its command has ended, run it again or run clockwise move --cancel."
+              summary: "A move is in progress in cache."
+              description: "If the mover has stopped, run it again or run clockwise move --cancel."
   - interval: 1m
     input_series:
       - { series: 'clockwise_move_holding{cluster="cache"}', values: 0x9 1x9 }
@@ -148,7 +148,7 @@ tests:
           - exp_labels: { severity: warning, cluster: cache }
             exp_annotations:
               summary: "A router cannot read the topology of cache."
-              description: "It serves the last topology that it read. storeAway in /topology says why."
+              description: "The router is serving its last valid topology. The field storeAway in /topology gives the reason."
   - interval: 1m
     input_series:
       - { series: 'clockwise_topology_refused{cluster="cache"}', values: 0x9 1x9 }
@@ -159,8 +159,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, cluster: cache }
             exp_annotations:
-              summary: "A router refuses the topology document of cache."
-              description: "It serves an earlier topology. refused in /topology says why."
+              summary: "A router has rejected the topology document of cache."
+              description: "The router is serving an earlier topology. The field refused in /topology gives the reason."
   - interval: 1m
     input_series:
       - { series: 'clockwise_hot_keys{cluster="cache"}', values: 0x9 2x9 }
@@ -172,4 +172,4 @@ tests:
           - exp_labels: { severity: warning, cluster: cache }
             exp_annotations:
               summary: "cache has a hot key."
-              description: "clockwise hot names the key and a remedy."
+              description: "Run clockwise hot for the key and a remedy."

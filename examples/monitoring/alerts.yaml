@@ -8,36 +8,36 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Router {{ $labels.instance }} does not answer."
+          summary: "Router {{ $labels.instance }} is not responding."
           description: "Check its process, its admin port and the token."
       - alert: ClockwiseNoRouter
         expr: absent(up{job="clockwise"})
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Prometheus knows no router."
-          description: "Check that routers run, and that their job is called clockwise."
+          summary: "Prometheus has no Clockwise targets."
+          description: "Check that the routers are running and that their scrape job is named clockwise."
       - alert: ClockwiseKeysUnreadable
         expr: 1 - min by (cluster) (clockwise_readable_ratio) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Reads fail for {{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }}."
-          description: "clockwise status names the cause and the next step."
+          description: "Run clockwise status for the cause and the next step."
       - alert: ClockwiseKeysUnwritable
         expr: 1 - min by (cluster) (clockwise_writable_ratio) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Writes fail for {{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }}."
-          description: "clockwise status names the cause and the next step."
+          description: "Run clockwise status for the cause and the next step."
       - alert: ClockwiseDegraded
         expr: max by (cluster, cause) (clockwise_health_problems) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} is degraded: {{ $labels.cause }}."
-          description: "clockwise status names the cause and the next step."
+          description: "Run clockwise status for the cause and the next step."
       - alert: ClockwiseNodeDown
         expr: >-
           max by (cluster, node) (clockwise_node_share_ratio)
@@ -46,14 +46,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is down. It owns {{ $value | humanizePercentage }} of the keys."
-          description: "At least one router cannot reach it. /ready there gives the cause. Start the node, or replace it."
+          description: "At least one router cannot reach it. See /ready on that router for the cause. Start the node, or replace it."
       - alert: ClockwiseReplicaOutOfSync
         expr: max by (cluster, node) (clockwise_node_sync_state{state!="in-sync"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is not in sync."
-          description: "Its keys have one copy fewer. Routers refill it when it answers. /topology shows the progress."
+          description: "Its keys have one copy fewer. Routers resync it when it is reachable again. /topology shows the progress."
       - alert: ClockwiseKeysWithoutCopy
         expr: max by (cluster) (clockwise_replication_unavailable_ratio) > 0
         for: 1m
@@ -66,15 +66,15 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "A failover or the return of a node in {{ $labels.cluster }} cannot go on."
-          description: "replication.problem in /topology says why."
+          summary: "A failover or node rejoin in {{ $labels.cluster }} is blocked."
+          description: "replication.problem in /topology gives the reason."
       - alert: ClockwiseMoveRunning # not for a Redis Cluster
         expr: max by (cluster) (clockwise_move_running) == 1
         for: 1m
         labels: { severity: info }
         annotations:
-          summary: "A move is under way in {{ $labels.cluster }}."
-          description: "If its command has ended, run it again or run clockwise move --cancel."
+          summary: "A move is in progress in {{ $labels.cluster }}."
+          description: "If the mover has stopped, run it again or run clockwise move --cancel."
       - alert: ClockwiseMoveStuckInHold
         expr: max by (cluster) (clockwise_move_holding) == 1
         for: 1m
@@ -88,18 +88,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A router cannot read the topology of {{ $labels.cluster }}."
-          description: "It serves the last topology that it read. storeAway in /topology says why."
+          description: "The router is serving its last valid topology. The field storeAway in /topology gives the reason."
       - alert: ClockwiseTopologyRefused
         expr: max by (cluster) (clockwise_topology_refused) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "A router refuses the topology document of {{ $labels.cluster }}."
-          description: "It serves an earlier topology. refused in /topology says why."
+          summary: "A router has rejected the topology document of {{ $labels.cluster }}."
+          description: "The router is serving an earlier topology. The field refused in /topology gives the reason."
       - alert: ClockwiseHotKey
         expr: max by (cluster) (clockwise_hot_keys) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} has a hot key."
-          description: "clockwise hot names the key and a remedy."
+          description: "Run clockwise hot for the key and a remedy."
