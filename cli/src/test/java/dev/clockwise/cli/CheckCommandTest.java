@@ -254,7 +254,8 @@ class CheckCommandTest {
         for (FindingName name : FindingName.values()) {
             expected.add("| `" + name + "` | " + name.meaning() + " |");
         }
-        List<String> rows = Files.readAllLines(ExampleFiles.root().resolve("docs/checklist.md")).stream()
+        List<String> rows = Files.readAllLines(ExampleFiles.root().resolve("docs/reference/findings.md")).stream()
+                .takeWhile(line -> !line.equals("## Preflight checks"))
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.substring(0, line.indexOf('|', line.indexOf('|', 1) + 1) + 1))
                 .toList();

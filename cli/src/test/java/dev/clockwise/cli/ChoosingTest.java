@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The figures of {@code docs/choosing.md} are those that its commands give. */
+/** The figures of {@code docs/guides/choosing-a-placement.md} are those that its commands give. */
 @Tag("long")
 @Tag("cpu-bound")
 class ChoosingTest {
@@ -26,7 +26,7 @@ class ChoosingTest {
 
     @Test
     void theFiguresAreThoseOfTheCommands() throws IOException {
-        String text = Files.readString(ExampleFiles.root().resolve("docs/choosing.md"));
+        String text = Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-placement.md"));
         Map<String, JsonNode> ten = placements(text, 10);
         Map<String, JsonNode> hundred = placements(text, 100);
         List<List<String>> rows = rows(text, "figures");

@@ -166,7 +166,7 @@ class MoveUnderTrafficTest {
             Process up = start("up -t sessions.yaml --traffic" + QUIETLY);
             int port = Integer.parseInt(await(up, "serving").replaceFirst(".*\\.1:(\\d+).*", "$1"));
             await(up, "traffic on");
-            List<String> shown = block("docs/leaving.md", "$ ./clockwise move");
+            List<String> shown = block("docs/guides/migrating-from-twemproxy.md", "$ ./clockwise move");
 
             String printed = agree(shown.get(0).substring(2));
 

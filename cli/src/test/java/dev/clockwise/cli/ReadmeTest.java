@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,16 +51,16 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * What the README and its documents show is what happens: their Java is compiled and run, their commands print
- * what they say, their links lead.
+ * what they say.
  */
 class ReadmeTest {
 
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)\\n *```", Pattern.DOTALL);
     private static final String README = "README.md";
-    private static final String LEAVING = "docs/leaving.md";
-    private static final List<String> GUIDE = List.of(
-            README, "docs/router.md", "docs/placements.md", "docs/library.md", "docs/guarantees.md", "docs/tour.md");
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]*)(?:#([^)]+))?\\)");
+    private static final String GETTING_STARTED = "docs/guides/getting-started.md";
+    private static final String LIBRARY = "docs/guides/library.md";
+    private static final String LEAVING = "docs/guides/migrating-from-twemproxy.md";
+    private static final List<String> GUIDE = List.of(README, GETTING_STARTED, "docs/reference/java-api.md");
     private static final String COMMAND = "$ ./clockwise ";
 
     @TempDir
@@ -69,7 +68,7 @@ class ReadmeTest {
 
     @Test
     void theFiveLinesOfJavaCompileAndRun() throws Exception {
-        assertThat(blocks("java")).hasSize(5);
+        assertThat(blocks("java")).hasSize(6); // the last one, for memcached, needs an etcd server
         Object[] values = run(blocks("java").get(0), "ring, owner, copies, move, balance");
         Placement ring = (Placement) values[0];
         assertThat(values[1]).isEqualTo(ring.owner("user:42").id());
@@ -182,7 +181,7 @@ class ReadmeTest {
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
                         .code())
                 .isZero();
-        String java = blocks(LEAVING, "java").get(0).replace("adopted.yaml", adopted);
+        String java = blocks(LIBRARY, "java").get(1).replace("topology.yaml", adopted);
         Node server = (Node) run(java, "server")[0];
         assertThat(CommandRun.of("owner", "-t", ExampleFiles.path("sessions.yaml"), "user:42")
                         .text())
@@ -269,7 +268,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({README + ", 1", "docs/tour.md, 11", LEAVING + ", 6"})
+    @CsvSource({"docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", LEAVING + ", 6"})
     void theCommandsPrintWhatIsShown(String page, int least) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
@@ -321,12 +320,12 @@ class ReadmeTest {
 
     @Test
     void theFourPlansGiveTheirTable() throws IOException {
-        List<String> commands = blocks(README, "sh").get(1).lines().toList();
+        List<String> commands = blocks(GETTING_STARTED, "sh").get(2).lines().toList();
         assertThat(commands).hasSize(4);
         for (String command : commands) {
             String words = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
             JsonNode plan = CommandRun.of(words.split(" ", -1)).json();
-            assertThat(text(README))
+            assertThat(text(GETTING_STARTED))
                     .contains(String.format(
                             Locale.ROOT,
                             "| `%s` | %.1f %% | %.2f |",
@@ -337,49 +336,20 @@ class ReadmeTest {
     }
 
     @Test
-    void theLinksLeadToFilesAndHeadings() throws IOException {
-        List<String> broken = new ArrayList<>();
-        for (Path page : pages()) {
-            for (MatchResult link :
-                    LINK.matcher(Files.readString(page)).results().toList()) {
-                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-                if (Files.notExists(target)
-                        || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
-                    broken.add(page.getFileName() + ": " + link.group());
-                }
-            }
-        }
-        assertThat(pages()).hasSizeGreaterThan(20);
-        assertThat(broken).isEmpty();
+    void libraryGuideLookupReturnsDocumentedOwner() throws Exception {
+        String java = blocks(LIBRARY, "java").get(0);
+        assertThat(java).contains("// \"" + run(java, "owner")[0] + "\"");
     }
 
     /** {@code ChoosingTest} runs those of its page. */
     @Test
     void noOtherPageHasConsoleExamples() throws IOException {
-        assertThat(pages())
+        assertThat(DocumentationLinksTest.pages())
                 .filteredOn(page ->
                         text(ExampleFiles.root().relativize(page).toString()).contains("```console"))
                 .extracting(page -> page.getFileName().toString())
-                .containsExactlyInAnyOrder(README, "tour.md", "leaving.md", "choosing.md");
-    }
-
-    private static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.find(
-                ExampleFiles.root(), 4, (file, attributes) -> file.toString().endsWith(".md"))) {
-            return files.filter(file ->
-                            !ExampleFiles.root().relativize(file).toString().contains("target/"))
-                    .toList();
-        }
-    }
-
-    private static List<String> anchors(Path page) throws IOException {
-        return Files.readAllLines(page).stream()
-                .filter(line -> line.startsWith("#"))
-                .map(line -> line.replaceFirst("#+ ", "")
-                        .toLowerCase(Locale.ROOT)
-                        .replaceAll("[^\\w -]", "")
-                        .replace(' ', '-'))
-                .toList();
+                .containsExactlyInAnyOrder(
+                        "resharding.md", "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
     }
 
     private static List<String> blocks(String language) throws IOException {

@@ -89,8 +89,9 @@ class UpReplicatedTest {
 
     @Test
     void theCrashOfTheReadmeLosesNothingAndNeitherDoMovesAfterIt() throws Exception {
-        List<String> shown = Stream.of(Files.readString(ExampleFiles.root().resolve("README.md"))
-                        .split("```\\w*\n", -1))
+        List<String> shown = Stream.of(
+                        Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-backend.md"))
+                                .split("```\\w*\n", -1))
                 .filter(block -> block.contains("kill -9"))
                 .flatMap(String::lines)
                 .map(line -> line.replaceFirst("^#\\s+| +#.*", ""))

@@ -14,13 +14,13 @@ import redis.clients.jedis.JedisPool;
 import redis.clients.jedis.JedisShardInfo;
 import redis.clients.jedis.ShardedJedis;
 
-/** The topology of docs/embedding.md, on servers of the test. */
+/** The topology of docs/guides/library.md, on servers of the test. */
 class LeavingShardedJedisTest {
 
     @Test
     @SuppressWarnings("deprecation") // that is why people leave it
     void noKeyMoves(@TempDir Path folder) throws Exception {
-        String manual = Files.readString(Path.of("../../docs/embedding.md"));
+        String manual = Files.readString(Path.of("../../docs/guides/library.md"));
         try (RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start()) {
             Path topology = Files.writeString(

@@ -21,7 +21,7 @@ class DocumentedAclTest extends OnTwoServers {
 
     @Test
     void noCommandIsDenied(@TempDir Path folder) throws Exception {
-        String acl = Files.readAllLines(Path.of("../../docs/router.md")).stream()
+        String acl = Files.readAllLines(Path.of("../../docs/reference/router.md")).stream()
                 .filter(line -> line.startsWith("ACL SETUSER"))
                 .findFirst()
                 .orElseThrow();

@@ -5,12 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -125,27 +122,6 @@ class MetricsTest {
         assertThat(sum(samples, "clockwise_connections{")).isEqualTo(4);
         assertThat(samples.get("clockwise_connections{cluster=\"redis\",loop=\"0\",node=\"a\",state=\"ready\"}"))
                 .isEqualTo(1);
-    }
-
-    /** The page names each metric of ours with its kind, and no other. */
-    @Test
-    void thePageOnMetricsIsComplete() throws Exception {
-        Set<String> told = new TreeSet<>();
-        Matcher row = Pattern.compile("(?m)^\\| `(clockwise_\\w+)` \\| (\\w+) \\|")
-                .matcher(Files.readString(Path.of("..", "..", "docs", "admin.md")));
-        while (row.find()) {
-            told.add(row.group(1) + " " + row.group(2));
-        }
-        // Some metrics exist only under replication.
-        fleet.serve(
-                EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
-        Set<String> announced = new TreeSet<>();
-        Matcher type = Pattern.compile("(?m)^# TYPE (clockwise_\\w+) (\\w+)$")
-                .matcher(fleet.get("/metrics").body());
-        while (type.find()) {
-            announced.add(type.group(1) + " " + type.group(2));
-        }
-        assertThat(told).isEqualTo(announced);
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerDocumentTest {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "server-document.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "reference", "configuration.md");
     private static final Path FILE = Path.of("/etc/clockwise/server.yaml");
 
     /** The example of the page, which has every field. */

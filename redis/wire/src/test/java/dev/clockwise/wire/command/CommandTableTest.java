@@ -156,7 +156,7 @@ class CommandTableTest {
         assertThat(treatment("client", "list")).isEqualTo(Treatment.LOCAL);
         assertThat(treatment("cluster", "info")).isEqualTo(Treatment.REFUSED);
         assertThat(known("acl", "list").refusal())
-                .isEqualTo("ERR command 'acl|list' is refused: the router's users are in its own configuration");
+                .isEqualTo("ERR command 'acl|list' is refused: users are defined in the router's configuration");
     }
 
     private static Treatment treatment(String... words) {
@@ -243,7 +243,7 @@ class CommandTableTest {
                 .isEqualTo("ERR command 'ft.search' is refused: it names no keys, and what it does is not known");
         CommandSpec wait = find(learned, "WAITAOF");
         assertThat(wait).isNotNull();
-        assertThat(wait.note()).startsWith("a client's writes");
+        assertThat(wait.note()).startsWith("node connections are shared");
         CommandSpec drop = find(learned, "FT.DROP", "index");
         assertThat(drop).isNotNull();
         assertThat(drop.note()).startsWith("it administers");

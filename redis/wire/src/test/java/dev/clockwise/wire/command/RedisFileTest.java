@@ -2,6 +2,7 @@ package dev.clockwise.wire.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.testkit.Generated;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
