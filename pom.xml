@@ -44,19 +44,19 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What the tests' JVM gets; JaCoCo puts its agent in front. Most tests end too soon to gain from the optimizing compiler. -->
+    <!-- Options for the test JVM; JaCoCo prepends its agent. Most tests end too soon to gain from the optimizing compiler. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</argLine>
-    <!-- More of that, which depends on the machine. -->
+    <!-- Further JVM options, which depend on the machine. -->
     <test.pages/>
     <!-- Selects the tests that only compute: see the profiles cpu-bound and serial. -->
     <cpuBound.tags>cpu-bound</cpuBound.tags>
     <!-- Names the directories of one test run, so that two can run at once: see the profile prebuilt. -->
     <test.step>prebuilt</test.step>
-    <!-- A test that hangs fails after so long. -->
+    <!-- The timeout for a single test. -->
     <test.timeout>10m</test.timeout>
     <!-- javac lint categories that only newer JDKs know: see the profile jdk-21. -->
     <lint.newer/>
-    <!-- The least share of core's lines that its tests must run. -->
+    <!-- The minimum line coverage of core. -->
     <coverage.lines>0.90</coverage.lines>
 
     <hash4j.version>0.31.0</hash4j.version>
@@ -529,7 +529,7 @@
   </build>
 
   <profiles>
-    <!-- What `mvn verify` holds the code to. -Dfast leaves it out: tests still run, nothing else is checked. -->
+    <!-- The static checks of `mvn verify`. -Dfast skips them: tests still run, nothing else is checked. -->
     <profile>
       <id>gates</id>
       <activation>
@@ -631,7 +631,7 @@
               </bundledSignatures>
               <failOnMissingClasses>false</failOnMissingClasses>
               <excludes>
-                <!-- What JMH writes around each benchmark. -->
+                <!-- Code that JMH generates. -->
                 <exclude>**/jmh_generated/**</exclude>
               </excludes>
             </configuration>
@@ -746,7 +746,7 @@
       </build>
     </profile>
 
-    <!-- Lint that javac before 21 does not know, and refuses to hear of. -->
+    <!-- Lint categories that javac rejects before version 21. -->
     <profile>
       <id>jdk-21</id>
       <activation>

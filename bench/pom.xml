@@ -180,7 +180,7 @@
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Dependencies name their licences and notices alike: keep the text of each. -->
+                <!-- Dependencies use the same file names for licenses and notices: keep the text of each. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>LICENSE</resource>
                 </transformer>

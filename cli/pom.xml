@@ -223,7 +223,7 @@
                   <mainClass>dev.clockwise.cli.Clockwise</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
-                    <!-- For epoll: else Java warns from 24 on, where the log is written. -->
+                    <!-- Epoll needs native access; without this, Java 24 and later print a warning. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
                 </transformer>
@@ -232,7 +232,7 @@
                   <resource>LICENSE</resource>
                   <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
                 </transformer>
-                <!-- Dependencies name their licences and notices alike: keep the text of each. -->
+                <!-- Dependencies use the same file names for licenses and notices: keep the text of each. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE</resource>
                 </transformer>

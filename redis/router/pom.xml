@@ -113,7 +113,7 @@
       <artifactId>lettuce-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Another Jedis than the one whose placement is compared with: a client of today. -->
+    <!-- A current Jedis, not the old version that the placement tests use. -->
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>

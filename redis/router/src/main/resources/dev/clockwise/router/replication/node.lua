@@ -1,11 +1,17 @@
 -- clockwise:replication
--- ARGV: the step, the incarnation, the version in 19 digits, the version since which hints count, and the step's own.
+-- The server-side part of ring replication. ARGV: the operation, the expected incarnation, the topology version (19
+-- digits), the version since which hints are recorded, and the operation's own arguments.
+-- "take" reads keys and a sequence number on a primary; "put" writes them on a replica. The reserved keys are:
+-- state: the incarnation, version and counters.
+-- hints: the keys that an out-of-sync node has missed.
+-- guards: the keys of recent puts by sequence number, which keep a delayed put from overwriting a newer one.
+-- floors: per primary, the highest sequence number seen, and the number up to which puts are rejected.
 local call = redis.call
 local state = 'clockwise:replication'
 local hints, guards, floors, scratch = state .. ':hints', state .. ':guards', state .. ':floors', state .. ':scratch'
 local step, version = ARGV[1], ARGV[3]
 local taking = step == 'take' or step == 'take-elements'
--- A full server refuses a script's first write if that may use memory. SET XX detects that, and PERSIST gets past it.
+-- At maxmemory, a script's first write is rejected if it may allocate. SET XX detects that, and PERSIST bypasses it.
 local probe = not taking and redis.pcall('SET', scratch, '', 'XX')
 local full = type(probe) == 'table' and probe.err and probe.err:find('OOM', 1, true) and 1 or 0
 if taking or probe then call('PERSIST', state) end
@@ -16,20 +22,20 @@ local function eachField(key, prefix, action)
     if all[i]:sub(1, #prefix) == prefix then action(all[i], all[i + 1]) end
   end
 end
--- Only saves memory, so an ACL need not allow it.
+-- Errors are ignored: deleting only saves memory, so the ACL need not allow HDEL.
 local function forget(field) redis.pcall('HDEL', state, field) end
 local function info(section)
   local text = redis.pcall('INFO', section)
   return type(text) == 'string' and text or ''
 end
 
--- Steps that only keep notes for routers need no incarnation and no version.
+-- The next two operations store data for routers, and check neither the incarnation nor the version.
 -- ARGV[2] is the SHA of a client's script, and ARGV[3] that of its wrapped form.
 if step == 'script' then
   if call('HLEN', state) > 2048 then eachField(state, 'script ', function(field) forget(field) end) end
   return call('HSET', state, 'script ' .. ARGV[2], ARGV[3])
 end
--- Returns the name of each router that has polled lately, and the servers that it cannot reach. Forgets the others.
+-- Returns each router that has polled recently, with the servers that it cannot reach. Deletes older entries.
 local function routers()
   local now, recent = call('TIME')[1], {}
   eachField(state, 'router ', function(field, value)
@@ -52,7 +58,7 @@ local function dropGuards()
   call('HSET', floors, 'guarded', 0)
   call('UNLINK', guards)
 end
--- The hints may be incomplete now. A count of 1 beside an empty set shows that, and leads to a full refill.
+-- Hints may have been lost. A count of 1 with an empty set marks them as incomplete, which forces a full resync.
 local function restoreState(incarnation, seen, number, since, previous)
   call('UNLINK', hints)
   call('HSET', state, 'incarnation', incarnation, 'version', seen, 'number', number, 'since', since,
@@ -64,7 +70,7 @@ local found = call('HMGET', state, 'incarnation', 'version')
 if not found[1] then
   local backup = call('HMGET', floors, 'incarnation', 'version', 'number', 'since', 'previous')
   if backup[1] then
-    -- The backup of the number lags by 1,024 at most.
+    -- The backed-up sequence number lags by at most 1,024.
     restoreState(backup[1], backup[2], string.format('%d', backup[3] + 1000000), backup[4], backup[5])
     found = backup
   end
@@ -77,7 +83,7 @@ elseif not call('HGET', floors, 'incarnation') then
   dropGuards()
   backUpState()
 end
--- An incarnation ends with the server's count of flushes, unless that was 0. So a later flush shows without any key.
+-- An incarnation's suffix is the server's flush count, if not 0. A later flush is thus detectable without any key.
 local function flushes()
   local count = 0
   for name, calls in info('commandstats'):gmatch('cmdstat_(%a+):calls=(%d+)') do
@@ -90,12 +96,12 @@ local function isEvicted(incarnation)
     and flushes() == tonumber(incarnation:match('^%w+%-%w+%-(%d+)$') or 0)
 end
 
--- An incarnation begins with a mark of the server's run. One of this run is kept. ARGV[3] is the document's, if any.
+-- An incarnation starts with a hash of the run id, and is kept if that matches. ARGV[3] is the published one, if any.
 if step == 'claim' then
   local run = ARGV[2]:sub(1, 8)
   if ARGV[3]:sub(1, 8) == run and isEvicted(ARGV[3]) then return {err = 'EVICTED state'} end
   if not found[1] or found[1]:sub(1, 8) ~= run then
-    -- One that no version has used says nothing about the data.
+    -- Skip an incarnation that was never published, because it does not identify the data.
     local previous = found[2] == '0' and call('HGET', state, 'previous') or found[1] or ''
     local count = flushes()
     call('UNLINK', state, hints, guards, floors)
@@ -104,8 +110,8 @@ if step == 'claim' then
   end
   return call('HMGET', state, 'incarnation', 'previous')
 end
--- If both keys were evicted, only a version that is published after a marker was set here is above all that the server
--- has seen. ARGV[5] is the marker. A step under a still higher version makes the router begin again.
+-- If both keys were evicted, the server's highest version is unknown. A router sets a marker (ARGV[5]) and then
+-- publishes a new version, which must be higher. If an even higher version arrives first, the router starts over.
 if found[1] ~= ARGV[2] then
   if not isEvicted(ARGV[2]) then return {err = 'LOST incarnation'} end
   local marker = call('HMGET', state, 'marker', 'refused')
@@ -160,15 +166,15 @@ local function correctFieldExpiry(key, sourceMillis)
   end
 end
 
--- ARGV[5] keys need a hint, and they come first. A string without expiry is returned as it is.
+-- The first ARGV[5] keys are recorded as hints. A string without expiry is returned as a bare value.
 if taking then
   local hinted = tonumber(ARGV[5])
   if hinted > 0 then
-    -- The count shows a set that is full or was evicted.
+    -- A count that differs from the set's size reveals that the set overflowed or was evicted.
     local tooMany = call('SCARD', hints) >= 1000000
     call('HINCRBY', state, 'hints', tooMany and 1 or call('SADD', hints, unpack(ARGV, 6, 5 + hinted)))
   end
-  -- The reply has 1 MiB at most, or one key. Strings are read 16 at a time, so that few are read in vain.
+  -- The reply is limited to 1 MiB, or to one key. Strings are read 16 at a time, so that few reads are wasted.
   local values, bytes, strings = {}, 0, nil
   for i = 1, #ARGV - 5 do
     local key, at = ARGV[i + 5], (i - 1) % 16 + 1
@@ -201,8 +207,8 @@ local function exceedsMemory(last)
     if grows(ARGV[i], ARGV[i + 3], ARGV[i + 1] == 'string' and 'STRLEN' or 'DUMP') then return true end
   end
 end
--- ARGV[5] is the primary and ARGV[6] its number. Then come ARGV[7] pairs of key and string, and the rest in fours.
--- The guards are one field for each put, with the names of its keys. Only a put that was overtaken reads them.
+-- ARGV[5] is the primary and ARGV[6] its sequence number. ARGV[7] key and string pairs follow, and then groups of key,
+-- kind, TTL and value. Each put adds one guard field with its key names; only an out-of-order put reads them.
 if step == 'put' then
   local primary, number, last = ARGV[5], ARGV[6], 7 + 2 * ARGV[7]
   if full == 1 and exceedsMemory(last) then return {err = 'OOM it is far above its maxmemory, and takes no larger copies'} end
@@ -210,7 +216,7 @@ if step == 'put' then
   local n, high, newer, same = tonumber(number), tonumber(known[1] or 0), {}, ''
   if n <= math.max(tonumber(known[2] or 0), high - 1024) then return {err = 'AGAIN floor'} end
   if n <= high then
-    -- Only the first put after a drop of the guards sets this field. So it is missing if they were evicted.
+    -- Only the first put after dropGuards sets this field, so it is missing if the guards were evicted.
     if not call('HGET', guards, 'complete') then
       dropGuards()
       return {err = 'AGAIN floor'}
@@ -262,9 +268,9 @@ if step == 'put' then
   if guarded > 4096 then dropGuards() elseif guarded == count then call('HSET', guards, 'complete', 1) end
   return full
 end
--- Deletes keys that have lost every copy. No write of them can be under way in this version.
+-- Deletes keys that have lost every in-sync copy. No write to them can be in flight under this version.
 if step == 'drop' then return call('UNLINK', unpack(ARGV, 5)) end
--- A refill has copied ARGV[5] keys so far.
+-- Records that a resync has copied ARGV[5] keys so far.
 if step == 'report' then
   call('HSET', state, 'refilled', ARGV[5])
   call('HINCRBY', state, 'reports', 1)

@@ -1,6 +1,6 @@
--- Follows a client's script, which ScriptWrapper has made the function __script. It runs that function with a redis table
--- that records writes, and puts a note with the undeclared keys into the reply or the error. The router removes the note.
--- The last ARGV is the router's: a token that marks the note, and 1 if a replica is full.
+-- Appended to a client's script, which ScriptWrapper has turned into the function __script. Runs that function with a
+-- redis table that records writes, and adds a report of the undeclared keys to the reply or error. The router removes
+-- the report. The last ARGV is from the router: the token that marks the report, followed by 1 if a replica is full.
 -- The locals redis and server, which the script sees, are declared before it.
 local function giveToScript(recorder) redis, server = recorder, rawget(_G, 'server') and recorder end
 local redis = _G.redis
@@ -43,7 +43,7 @@ local function recording(run)
     if kind == 'growing' or kind == 'one key' then
       record(first)
     elseif kind == 'other' then
-      -- If an ACL forbids the question, the first two arguments stand in. They are the keys of RENAME and LMOVE.
+      -- If the ACL forbids the key lookup, assume the first two arguments, which covers RENAME and LMOVE.
       local keys = redis.pcall('COMMAND', 'GETKEYS', ...)
       if keys.err and (keys.err:find('ACL') or keys.err:find('user executing')) then keys = {first, (select(3, ...))} end
       for _, key in ipairs(keys) do record(key) end
@@ -58,7 +58,7 @@ local function locate(problem)
   local inWrapper = false
   for level = 3, 8 do
     local at = tonumber(select(2, pcall(error, '', level)):match('^user_script:(%d+)'))
-    -- A tail call leaves no frame, so the line of the last return statement stands in.
+    -- A tail call leaves no stack frame, so use the line of the last return statement.
     if inWrapper or (at and at <= __lines) then
       line = at and at <= __lines and at or __line
       break
@@ -79,7 +79,7 @@ if ok then
   if result == nil then redis.setresp(2) end
   return {note, result or false}
 end
--- An error ends at a line end for the router, and at a zero byte for the server.
+-- The router reads an error only up to a line break, and the server only up to a NUL byte.
 local function withNote(text) return (text:gsub('^[^\r\n%z]*', function(start) return start .. note end)) end
 local isTable = type(result) == 'table'
 local text = withNote(not isTable and tostring(result) or type(result.err) == 'string' and result.err or 'ERR unknown error')

@@ -1,20 +1,20 @@
-// Three scenes on what a change costs: a crash, a join, and a leave under other rules. Each counts the drawn keys.
+// Scenes that show the cost of a change: a crash, a join, and a removal under three placements.
 import { html, svg } from './lit-html.js';
-import { during, eased, mix, travel } from './motion.js';
+import { during, eased, lerp, travel } from './motion.js';
 import { CHANGE, badge, core, count, rows } from './parts.js';
 import { BOX, Sweep, band, hand, holes, moves, pins, sectors, track, zoom } from './ring.js';
-import { ALL, NODES, command, frameOf, keys, plainWalk, pointsOf, swarm, without } from './scenes.js';
+import { ALL, NODES, command, fetchFrame, fetchInitialLookup, keyCloud, keys, pointsOf, without } from './scenes.js';
 import { oneAtATime } from './server.js';
 import { draw, play } from './stage.js';
 
 const KEYS = '--keys <(seq -f user:%g 0 999)';
-const moving = ({ before, after }) => swarm.keys.filter(({ number }) => before[number] !== after[number]);
+const moving = ({ before, after }) => keyCloud.keys.filter(({ number }) => before[number] !== after[number]);
 const swept = (list, sweep) => list.filter(key => sweep.passed(key.turn) > .5);
-const ofAll = verb => `of ${count(swarm.keys.length)} keys ${verb}`;
+const ofAll = verb => `of ${count(keyCloud.keys.length)} keys ${verb}`;
 
-export async function crash(ask) {
+export async function crash(request) {
   const POINTS = 3, PRIMARY = [217, 233], REPLICA = [203, 213];
-  const [frame, replicas] = await Promise.all([frameOf(ask, { points: POINTS }), ask('replicas', { points: POINTS })]);
+  const [frame, replicas] = await Promise.all([fetchFrame(request, { points: POINTS }), request('replicas', { points: POINTS })]);
   const points = pointsOf(frame, 'before'), before = frame.keys.before;
   const arcs = points.map(({ node, turn }, i) =>
     ({ from: i ? points[i - 1].turn : points.at(-1).turn - 1, to: turn, node, replica: NODES.get(replicas.points[i]) }));
@@ -31,11 +31,11 @@ export async function crash(ask) {
   return {
     ms: 6000,
     view(t) {
-      const down = t > .18, pale = during(t, .2, .32), risen = travel(t, .42, .56), sweep = new Sweep(during(t, .56, .95));
-      const orphans = moving(owners), answered = swept(orphans, sweep), waiting = orphans.filter(key => sweep.passed(key.turn) <= .5);
+      const down = t > .18, pale = during(t, .2, .32), promoted = travel(t, .42, .56), sweep = new Sweep(during(t, .56, .95));
+      const affected = moving(owners), answered = swept(affected, sweep), waiting = affected.filter(key => sweep.passed(key.turn) <= .5);
       const gone = node => down && node === lost, copies = arcs.map(arc => ({ ...arc, node: arc.replica, primary: arc.node }));
       const list = ALL.map(id => {
-        const node = NODES.get(id), was = swarm.keys.filter(key => before[key.number] === id).length;
+        const node = NODES.get(id), was = keyCloud.keys.filter(key => before[key.number] === id).length;
         const now = gone(node) ? 0 : was + answered.filter(key => owners.after[key.number] === id).length;
         const text = gone(node) ? html`<small>${was} → crashed</small>` : html`<small>${now === was ? '' : `${was} → `}</small>${now}`;
         return { node, now, was, text, hollow: gone(node), pressed: node === lost };
@@ -44,14 +44,14 @@ export async function crash(ask) {
         title: html`${badge(lost)} crashes. <br>Its replicas answer.`,
         text: 'Each key has a copy (replica) on the next node. The router asks that node instead.',
         panel: html`
-          ${rows(list, { full: swarm.keys.length * .56, choose, verb: 'Crash', heads: ['Keys it answers, counted', CHANGE] })}
+          ${rows(list, { full: keyCloud.keys.length * .56, choose, verb: 'Crash', heads: ['Keys it answers, counted', CHANGE] })}
           <p class="hint">Press another node to crash it.</p>`,
         disc: {
           drawing: [
             sectors(arcs.filter(arc => !gone(arc.node)), PRIMARY, pale),
             sectors(copies.filter(arc => !gone(arc.node) && !gone(arc.primary)), REPLICA, pale),
             svg`<g class="gone">${sectors(arcs.filter(arc => gone(arc.node)), PRIMARY)}${sectors(copies.filter(arc => gone(arc.node)), REPLICA)}</g>`,
-            sectors(copies.filter(arc => gone(arc.primary)), [REPLICA[0], mix(REPLICA[1], PRIMARY[1] + 1, risen)]),
+            sectors(copies.filter(arc => gone(arc.primary)), [REPLICA[0], lerp(REPLICA[1], PRIMARY[1] + 1, promoted)]),
             keys(owners, sweep, { pale: () => pale }), holes(down ? waiting : []),
             pins(points.map(pin => ({ ...pin, hollow: gone(pin.node), size: zoom() > 1 ? .8 : 1 })), { choose }),
           ],
@@ -65,19 +65,19 @@ export async function crash(ask) {
   };
 }
 
-export async function join(ask) {
-  const frame = await frameOf(ask, { nodes: without('E'), nodesAfter: ALL }), E = NODES.get('E');
+export async function join(request) {
+  const frame = await fetchFrame(request, { nodes: without('E'), nodesAfter: ALL }), E = NODES.get('E');
   const { from, to } = frame.arcs.find(moves), moved = moving(frame.keys);
-  // Each disc needs an object of its own, because the swarm keeps its elements by it.
+  // Each disc needs its own object, because KeyCloud caches SVG elements by object identity.
   const [cold, warm] = [{ ...frame.keys }, { ...frame.keys }];
-  const over = done => new Sweep(done, from, to - from);
+  const sweepAt = done => new Sweep(done, from, to - from);
   return {
     ms: 7000,
     view(t) {
       const pale = during(t, .04, .14), arrived = during(t, .04, .14);
       const nodes = pins(pointsOf(frame, 'after').map(pin => ({ ...pin, shown: pin.node === E ? arrived : 1 })));
       // A key misses if it has switched to E and was not copied there.
-      const disc = (way, owners, copied, switched, caption) => {
+      const disc = (label, owners, copied, switched, caption) => {
         const missed = swept(moved, switched).filter(key => copied.passed(key.turn) <= .5);
         return {
           drawing: [
@@ -85,15 +85,15 @@ export async function join(ask) {
             keys(owners, copied.done > switched.done ? copied : switched, { pale: () => pale }), holes(missed),
             hand(from + copied.painted, Math.min(1, 12 * copied.done, 12 - 12 * copied.done)), nodes,
           ],
-          core: core(way, missed.length, ofAll('miss')),
+          core: core(label, missed.length, ofAll('miss')),
           caption,
         };
       };
       return {
         title: 'Copy first, then switch.',
         text: html`${badge(E)} joins empty. Each hollow key is a miss: its node does not have it. The keys are counted.`,
-        twin: disc('cold', cold, over(0), over(eased(t, .18, .38)), html`${badge(E)} takes its arc at once, without the data.`),
-        disc: disc('by a move', warm, over(during(t, .46, .8)), over(eased(t, .86, .97)),
+        twin: disc('cold', cold, sweepAt(0), sweepAt(eased(t, .18, .38)), html`${badge(E)} takes its arc at once, without the data.`),
+        disc: disc('by a move', warm, sweepAt(during(t, .46, .8)), sweepAt(eased(t, .86, .97)),
           html`A move copies the ${moved.length} keys, then ${badge(E)} takes over.`),
         commands: [command('plan', without('E'), 1, `--add E ${KEYS}`)],
       };
@@ -101,7 +101,7 @@ export async function join(ask) {
   };
 }
 
-export async function rules(ask) {
+export async function rules(request) {
   const POINTS = 100, RULES = [
     { name: 'ring', placement: 'lesson', options: ` --points ${POINTS}`, caption: `The next point wins. Each node has ${POINTS}.` },
     { name: 'rendezvous', placement: 'rendezvous', options: '', caption: 'Each node draws a number. The best one wins.' },
@@ -110,11 +110,11 @@ export async function rules(ask) {
   const leave = async id => ({
     lost: NODES.get(id),
     results: await Promise.all(RULES.map(async rule => {
-      const owners = await ask('owners', { placement: rule.placement, points: POINTS, nodesAfter: without(id) });
+      const owners = await request('owners', { placement: rule.placement, points: POINTS, nodesAfter: without(id) });
       return { ...rule, owners, large: { ...owners } };
     })),
   });
-  let [{ lost, results }] = await Promise.all([leave('C'), plainWalk(ask)]), enlarged = RULES.length - 1;
+  let [{ lost, results }] = await Promise.all([leave('C'), fetchInitialLookup(request)]), enlarged = RULES.length - 1;
   const choose = oneAtATime(async id => {
     ({ lost, results } = await leave(id));
     play(.1);
@@ -126,7 +126,7 @@ export async function rules(ask) {
   return {
     ms: 5000,
     view(t) {
-      const sweep = new Sweep(mix(eased(t, .2, .92), during(t, .2, .92), .5));
+      const sweep = new Sweep(lerp(eased(t, .2, .92), during(t, .2, .92), .5));
       const dots = owners => [track, keys(owners, sweep, { pale: key => sweep.passed(key.turn) })];
       const moved = ({ owners }) => swept(moving(owners), sweep);
       const needless = rule => moved(rule).filter(key => rule.owners.before[key.number] !== lost.id).length;
@@ -139,7 +139,7 @@ export async function rules(ask) {
             <button aria-pressed=${node === lost} @click=${() => choose(node.id)}>
               <span class="spoken">Remove</span>${badge(node, node === lost ? 'hollow' : '')}</button>`)}
           </p>
-          <p class="heads label"><span>Keys that move (bright), counted</span> <span>of ${count(swarm.keys.length)}</span></p>
+          <p class="heads label"><span>Keys that move (bright), counted</span> <span>of ${count(keyCloud.keys.length)}</span></p>
           <ul class="rules" aria-label="Rules">${results.map((rule, i) => html`
             <li><button aria-pressed=${i === enlarged} @click=${() => enlarge(i)}>
               <svg viewBox="${-BOX / 2} ${-BOX / 2} ${BOX} ${BOX}" aria-hidden="true">${dots(rule.owners)}</svg>

@@ -1,41 +1,41 @@
-// The table of the fleet's nodes, the worst first.
+// The node table of the fleet view, with the least healthy nodes first.
 import { html, nothing, svg } from './lit-html.js';
-import { badge, count, most, percent, plural } from './parts.js';
+import { badge, count, max, percent, plural } from './parts.js';
 
-const POINTS_A_MINUTE = 6, WIDTH = 90, HEIGHT = 20, FULL = 2.5;
+const POINTS_PER_MINUTE = 6, WIDTH = 90, HEIGHT = 20, MAX_LOAD_RATIO = 2.5;
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'], NONE = '–';
-const SYNC = { 'out-of-sync': 'out of sync', joining: 'being refilled', promoting: 'being refilled' };
+const SYNC = { 'out-of-sync': 'out of sync', joining: 'resyncing', promoting: 'resyncing' };
 
 function bytes(number) {
   const power = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, number)) / 3)), size = number / 1000 ** power;
   return `${size.toFixed(size < 10 && power ? 1 : 0)} ${UNITS[power]}`;
 }
 
-/** At most the last 15 minutes. The present is at the right edge, and all nodes have one scale. */
-function line({ history, commandsPerSecond }, { top, span }) {
+/** Draws a sparkline of up to 15 minutes. All nodes share one scale. */
+function sparkline({ history, commandsPerSecond }, { top, span }) {
   const rates = [...history, commandsPerSecond];
   const points = rates.map((rate, i) => `${WIDTH - (rates.length - 1 - i) * WIDTH / span} ${(HEIGHT * (1 - rate / top)).toFixed(1)}`);
   return html`<svg class="trend" viewBox="-2 -2 ${WIDTH + 4} ${HEIGHT + 4}" aria-hidden="true">
     ${svg`<path class="ground" d="M0 ${HEIGHT}H${WIDTH}" /><path d="M${points.join('L')}h.01" />`}</svg>`;
 }
 
-function row(node, look, scale) {
+function row(node, style, scale) {
   const down = ['down', 'flushed', 'returning'].includes(node.state);
   const state = node.state === 'up' ? SYNC[node.sync] : node.state;
-  const width = times => `width:${(100 * Math.min(1, times / FULL)).toFixed(1)}%`;
+  const width = times => `width:${(100 * Math.min(1, times / MAX_LOAD_RATIO)).toFixed(1)}%`;
   return html`
     <tr class=${down ? 'down' : ''}>
       <th scope="row"><div>
-        ${badge(look, down ? 'hollow' : '')}
-        <span class="who"><bdi title=${look.name}>${look.name}</bdi>
+        ${badge(style, down ? 'hollow' : '')}
+        <span class="who"><bdi title=${style.name}>${style.name}</bdi>
           ${state ? html`<small title=${node.cause}><em>${state}</em> ${node.state === 'drained' ? '' : node.cause}</small>` : nothing}</span>
       </div></th>
       <td class="right">${percent(node.share)} %</td>
       <td><div class="load">
-        <span class="bar ${look.colour}"><i .style=${width(down ? 0 : node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
+        <span class="bar ${style.colour}"><i .style=${width(down ? 0 : node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
         <b>${down || node.times === null ? NONE : `${node.times.toFixed(node.times < 9.95 ? 1 : 0)}×`}</b>
       </div></td>
-      <td><div class="rate ${look.colour}">${line(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
+      <td><div class="rate ${style.colour}">${sparkline(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
       <td class="right ${node.errorsPerSecond ? 'errors' : ''}">${count(node.errorsPerSecond < 10 ? node.errorsPerSecond : Math.round(node.errorsPerSecond))}</td>
       <td class="right">${node.p99Millis === null ? NONE : `≤ ${node.p99Millis < 10 ? node.p99Millis.toPrecision(2) : count(Math.round(node.p99Millis))} ms`}</td>
       <td class="right">${node.keys === null ? NONE : count(node.keys)}</td>
@@ -43,11 +43,11 @@ function row(node, look, scale) {
     </tr>`;
 }
 
-export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, ids, look) {
+export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, ids, style) {
   const place = new Map(ids.map((id, i) => [id, i]));
   const listed = nodes.toSorted((a, b) => b.trouble - a.trouble || place.get(a.id) - place.get(b.id));
-  const top = Math.max(1, most(nodes.flatMap(node => [...node.history, node.commandsPerSecond])));
-  const minutes = [1, 5].find(some => nodes.every(node => node.history.length <= some * POINTS_A_MINUTE)) ?? 15;
+  const top = Math.max(1, max(nodes.flatMap(node => [...node.history, node.commandsPerSecond])));
+  const minutes = [1, 5].find(limit => nodes.every(node => node.history.length <= limit * POINTS_PER_MINUTE)) ?? 15;
   return html`
     <section class="nodes" aria-label="Nodes">
       <div class="scroll" tabindex="0" role="group" aria-label="The nodes, the worst first">
@@ -56,7 +56,7 @@ export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, i
             <th>${plural(nodeCount, 'node')}</th><th class="right">Share</th><th>Load / share *</th><th>Commands/s, ${minutes} min *</th>
             <th class="right">Errors/s *</th><th class="right">p99 *</th><th class="right">Keys</th><th class="right">Memory</th>
           </tr></thead>
-          <tbody>${listed.map(node => row(node, look(node.id), { top, span: minutes * POINTS_A_MINUTE }))}</tbody>
+          <tbody>${listed.map(node => row(node, style(node.id), { top, span: minutes * POINTS_PER_MINUTE }))}</tbody>
         </table>
       </div>
       <p class="hint">* This router’s commands alone, in the last 10 s. Shares are ${method}.

@@ -1,14 +1,14 @@
 // The panels of the fleet view: a move or a plan, a key's nodes, hot keys, routers and history.
 import { html, nothing } from './lit-html.js';
-import { badge, count, percent, plain, plural } from './parts.js';
+import { badge, count, escapeInvisible, percent, plural } from './parts.js';
 
-const STEPS = ['Prepare', 'Copy', 'Check', 'Switch', 'Clean up'];
+const STEPS = ['Prepare', 'Copy', 'Check', 'Cutover', 'Clean up'];
 const STEP_OF = { begin: 0, clean: 0, copy: 1, pause: 1, compare: 2, persist: 2, hold: 3, seal: 3, last_copy: 3, switch: 3, remove: 4, cancel: 4 };
 const REMEDIES = { 'near-cache': 'use the near cache', 'sub-keys': 'use sub-keys' };
 const ROUTERS = { behind: 'behind', ahead: 'ahead', changing: 'changing', different: 'has other owners' };
-const FLOWS = 40;
+const MAX_FLOWS = 40;
 
-/** A time of day in the reader's zone, with its date unless it is today. */
+/** Formats an instant in the browser's time zone, including the date unless it is today. */
 export function time(instant) {
   const date = new Date(instant), clock = date.toLocaleTimeString('en-GB');
   return date.toDateString() === new Date().toDateString() ? clock : `${date.toLocaleDateString('en-CA')} ${clock.slice(0, 5)}`;
@@ -16,7 +16,7 @@ export function time(instant) {
 
 async function copy({ currentTarget: button }) {
   const code = button.previousElementSibling;
-  getSelection().selectAllChildren(code); // where the clipboard is closed, Ctrl-C still works
+  getSelection().selectAllChildren(code); // Ctrl-C still works if the clipboard API is unavailable
   await navigator.clipboard?.writeText(code.textContent).catch(() => {});
 }
 
@@ -26,11 +26,11 @@ const named = node => html`${badge(node)} <bdi title=${node.name}>${node.name}</
 const panel = (name, title, body) => html`
   <section class=${name} aria-label=${title}><h2>${title}</h2><div class="scroll" tabindex="0" role="group" aria-label="${title}, content">${body}</div></section>`;
 
-const flowList = (flows = [], look) => html`
-  <ul class="flows">${flows.slice(0, FLOWS).map(({ from, to, share }) => html`
-    <li aria-label="${percent(share)} % from ${look(from).name} to ${look(to).name}" title="${look(from).name} → ${look(to).name}">
-      ${badge(look(from))} → ${badge(look(to))} ${percent(share)} %</li>`)}
-    ${flows.length > FLOWS ? html`<li>and more</li>` : nothing}
+const flowList = (flows = [], style) => html`
+  <ul class="flows">${flows.slice(0, MAX_FLOWS).map(({ from, to, share }) => html`
+    <li aria-label="${percent(share)} % from ${style(from).name} to ${style(to).name}" title="${style(from).name} → ${style(to).name}">
+      ${badge(style(from))} → ${badge(style(to))} ${percent(share)} %</li>`)}
+    ${flows.length > MAX_FLOWS ? html`<li>and more</li>` : nothing}
   </ul>`;
 
 function progress({ done, total }, unit, about) {
@@ -40,30 +40,30 @@ function progress({ done, total }, unit, about) {
     <p class="amount">${known ? `${count(done)} of ${about ? 'about ' : ''}${plural(total, unit)}` : done ? `${plural(done, unit)} so far` : html`&nbsp;`}</p>`;
 }
 
-function moving({ move, engine }, look) {
+function movePanel({ move, engine }, style) {
   const now = STEP_OF[move.step], slots = engine === 'cluster';
   return panel('change', 'The move', html`
     ${slots ? nothing : html`<ol class="stages">${STEPS.map((name, i) => html`
       <li aria-current=${i === now ? 'step' : nothing} class=${i <= now ? 'reached' : ''}>${move.step === 'cancel' && i === now ? 'Cancel' : name}</li>`)}</ol>`}
     ${progress(move, slots ? 'slot' : 'key', move.step === 'copy' && !slots)}
-    ${flowList(move.flows, look)}`);
+    ${flowList(move.flows, style)}`);
 }
 
-const refilling = ({ refills }, look) => panel('change', 'The refill', refills.map(refill => html`
-  <p class="line">Replicas → ${named(look(refill.node))}</p>${progress(refill, 'key', true)}`));
+const resyncPanel = ({ refills }, style) => panel('change', 'The resync', refills.map(refill => html`
+  <p class="line">Replicas → ${named(style(refill.node))}</p>${progress(refill, 'key', true)}`));
 
-function planned({ problem, moved, method, flows, node, share, command: text }, look, replicated) {
+function planned({ problem, moved, method, flows, node, share, command: text }, style, replicated) {
   if (problem) return html`<p class="problem" role="alert">${problem}</p>`;
   return html`
     <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of keys would move.`}
-      <bdi>${look(node).name}</bdi> would own ${percent(share)} %.${replicated ? ' Replicas move too.' : ''}</p>
-    ${command(text)}${flowList(flows, look)}`;
+      <bdi>${style(node).name}</bdi> would own ${percent(share)} %.${replicated ? ' Replicas move too.' : ''}</p>
+    ${command(text)}${flowList(flows, style)}`;
 }
 
-/** The move or refill that is under way, or else the form that plans a change. */
-export function change({ fleet, kind, plan }, ids, look, actions) {
-  if (fleet.move) return moving(fleet, look);
-  if (fleet.refills.length) return refilling(fleet, look);
+/** Renders the running move or resync, or else the form for planning a change. */
+export function change({ fleet, kind, plan }, ids, style, actions) {
+  if (fleet.move) return movePanel(fleet, style);
+  if (fleet.refills.length) return resyncPanel(fleet, style);
   const submit = event => {
     event.preventDefault();
     actions.plan(Object.fromEntries(new FormData(event.target)));
@@ -71,49 +71,49 @@ export function change({ fleet, kind, plan }, ids, look, actions) {
   return panel('change', 'What if', html`
     <form @submit=${submit}>
       <select name="change" aria-label="Change" @change=${event => actions.kind(event.target.value)}>
-        ${[['add', 'Add'], ['remove', 'Remove'], ['weight', 'Reweigh']].map(([value, name]) => html`
+        ${[['add', 'Add'], ['remove', 'Remove'], ['weight', 'Reweight']].map(([value, name]) => html`
           <option value=${value} ?selected=${value === kind}>${name}</option>`)}
       </select>
       ${kind === 'add'
         ? html`<input name="node" aria-label="The new node" required maxlength="200" autocomplete="off"
             placeholder=${fleet.engine === 'cluster' ? 'HOST:PORT' : 'new node'}>`
-        : html`<select name="node" aria-label="Node">${ids.map(id => html`<option value=${id}>${look(id).name}</option>`)}</select>`}
+        : html`<select name="node" aria-label="Node">${ids.map(id => html`<option value=${id}>${style(id).name}</option>`)}</select>`}
       ${kind === 'remove' ? nothing : html`
         <input name="weight" aria-label="Weight" title="Weight" type="number" min="0" max="1000" step="any" value=${kind === 'add' ? 1 : 2} required>`}
       <button>Plan</button>
       ${plan ? html`<button type="button" aria-label="Discard the plan" @click=${() => actions.plan()}>×</button>` : nothing}
     </form>
-    ${plan ? planned(plan, look, fleet.engine === 'replicated') : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
+    ${plan ? planned(plan, style, fleet.engine === 'replicated') : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
 }
 
-function holders({ router: { owners, servedBy, replication } }, look) {
+function holders({ router: { owners, servedBy, replication } }, style) {
   const stored = replication ? owners : owners.slice(0, 1);
   const state = ({ state, replication: copy }) => state !== 'up' ? state : copy && copy.state !== 'in-sync' ? 'out of sync' : '';
   return html`
     <ul role="list">${stored.map((holder, i) => html`
-      <li class="line">${named(look(holder.node))} <small>${i ? 'replica' : 'owner'}</small> <em>${state(holder)}</em></li>`)}
+      <li class="line">${named(style(holder.node))} <small>${i ? 'replica' : 'owner'}</small> <em>${state(holder)}</em></li>`)}
     </ul>
-    <p class="line" role="status">${servedBy === null ? html`<em>Nobody serves it now.</em>` : html`<small>served by</small> ${named(look(servedBy))}`}</p>`;
+    <p class="line" role="status">${servedBy === null ? html`<em>Nobody serves it now.</em>` : html`<small>served by</small> ${named(style(servedBy))}`}</p>`;
 }
 
-export const lookup = ({ found }, look, actions) => panel('lookup', 'Find a key', html`
+export const lookup = ({ found }, style, actions) => panel('lookup', 'Find a key', html`
   <input aria-label="Key" placeholder="user:42" maxlength="500" autocomplete="off" spellcheck="false" @input=${event => actions.find(event.target.value)}>
-  ${found ? holders(found, look) : html`<p class="hint">Its owner, its replicas, and who serves it now.</p>`}`);
+  ${found ? holders(found, style) : html`<p class="hint">Its owner, its replicas, and who serves it now.</p>`}`);
 
-function hotKey({ key, keyBase64, digest, node, commandsPerSecond, partOfNode, remedy, cached }, look) {
-  const name = key === undefined ? keyBase64 ?? `hidden (${digest})` : plain(key);
+function hotKey({ key, keyBase64, digest, node, commandsPerSecond, partOfNode, remedy, cached }, style) {
+  const name = key === undefined ? keyBase64 ?? `hidden (${digest})` : escapeInvisible(key);
   return html`<li>
-    <p class="line">${badge(look(node))} <bdi class="key" title=${name}>${name}</bdi></p>
+    <p class="line">${badge(style(node))} <bdi class="key" title=${name}>${name}</bdi></p>
     <small>${count(Math.round(commandsPerSecond))}/s, ${percent(partOfNode, 0)} % of its node: ${cached ? 'the near cache answers' : REMEDIES[remedy]}</small></li>`;
 }
 
-export const hotKeys = ({ detect, keys }, look) => panel('hot', 'Hot keys *', keys.length
-  ? html`<ul>${keys.map(key => hotKey(key, look))}</ul>`
+export const hotKeys = ({ detect, keys }, style) => panel('hot', 'Hot keys *', keys.length
+  ? html`<ul>${keys.map(key => hotKey(key, style))}</ul>`
   : html`<p class="hint">${detect ? 'No key is hot.' : 'Detection is turned off.'}</p>`);
 
 export const routers = ({ routers: seen }) => panel('routers', 'Routers', seen.length
   ? html`<ul>${seen.map(({ name, host, own, version, state }) => html`
-      <li class="line"><bdi title=${plain(name)}>${host}${own ? ' (this one)' : ` ${plain(name)}`}</bdi>
+      <li class="line"><bdi title=${escapeInvisible(name)}>${host}${own ? ' (this one)' : ` ${escapeInvisible(name)}`}</bdi>
         ${version === null ? nothing : html`<small>version ${version}</small>`} <em>${ROUTERS[state]}</em></li>`)}</ul>`
   : html`<p class="hint">No node has listed them.</p>`);
 

@@ -1,19 +1,19 @@
-// The wheel of the fleet: one arc for each node, as long as its share. Outside it stands the load, or what moves.
+// The fleet's ring chart: one arc per node, sized by its share. The outer band shows the load or the moving keys.
 import { html, nothing, svg } from './lit-html.js';
-import { core, count, most, percent, sum } from './parts.js';
+import { core, count, max, percent, sum } from './parts.js';
 import { BAND, BOX, OUTSIDE, pins, sectors } from './ring.js';
 
-const HEIGHT = 50, ROOM = 86, LIFTED = [OUTSIDE + 4, OUTSIDE + 52], MARKED = 16;
+const HEIGHT = 50, MAX_LOAD_HEIGHT = 86, LIFTED = [OUTSIDE + 4, OUTSIDE + 52], MAX_LABELS = 16;
 const OTHERS = { colour: 'nobody' };
 
-/** Arcs in the order of names. Nodes beyond those that the server lists are one last arc. */
-function arcsOf(fleet, ids, look) {
-  const facts = new Map(fleet.nodes.map(node => [node.id, node]));
+/** Returns the arcs in name order. Nodes that the server does not list are merged into a final arc. */
+function arcsOf(fleet, ids, style) {
+  const nodesById = new Map(fleet.nodes.map(node => [node.id, node]));
   let turn = 0;
-  const arcs = ids.map(id => facts.get(id)).filter(node => node.share).map(node => {
+  const arcs = ids.map(id => nodesById.get(id)).filter(node => node.share).map(node => {
     const gap = Math.min(.002, node.share / 12), start = turn;
     turn += node.share;
-    return { ...node, node: look(node.id), start, from: start + gap, to: turn - gap, turn: turn - node.share / 2,
+    return { ...node, node: style(node.id), start, from: start + gap, to: turn - gap, turn: turn - node.share / 2,
       hollow: ['down', 'flushed', 'returning'].includes(node.state), pale: node.sync && node.sync !== 'in-sync' };
   });
   return turn > .999 ? arcs : [...arcs, { node: OTHERS, from: turn, to: 1 }];
@@ -22,7 +22,7 @@ function arcsOf(fleet, ids, look) {
 function load(arcs) {
   const serving = arcs.filter(arc => arc.times && !arc.hollow);
   if (!serving.length) return nothing;
-  const unit = Math.min(HEIGHT, ROOM / most(serving.map(arc => arc.times))), line = OUTSIDE + unit;
+  const unit = Math.min(HEIGHT, MAX_LOAD_HEIGHT / max(serving.map(arc => arc.times))), line = OUTSIDE + unit;
   const top = arc => OUTSIDE + unit * arc.times;
   return [
     sectors(serving.map(arc => ({ ...arc, radii: [OUTSIDE, Math.min(line, top(arc))] })), null, .85),
@@ -31,13 +31,13 @@ function load(arcs) {
   ];
 }
 
-/** What leaves a node stands above the beginning of its arc, in the colour of the node that gets it. */
-function leaving(arcs, flows, look) {
+/** Returns the moving shares, each placed at the start of its source's arc and drawn in its target's color. */
+function leaving(arcs, flows, style) {
   const next = new Map(arcs.map(arc => [arc.id, arc.from]));
   return flows.filter(flow => next.has(flow.from)).map(flow => {
     const from = next.get(flow.from);
     next.set(flow.from, from + flow.share);
-    return { from, to: from + flow.share, node: look(flow.to), source: look(flow.from), turn: from + flow.share / 2 };
+    return { from, to: from + flow.share, node: style(flow.to), source: style(flow.from), turn: from + flow.share / 2 };
   });
 }
 
@@ -50,11 +50,11 @@ function coreOf(fleet, arcs, movement) {
   return core('this router', rate < 10000 ? count(rate) : html`${count(Math.round(rate / 1000))}<small> k</small>`, 'commands a second');
 }
 
-export function wheelOf(fleet, ids, look, movement) {
-  const arcs = arcsOf(fleet, ids, look), pieces = leaving(arcs, movement?.flows ?? [], look);
+export function wheelOf(fleet, ids, style, movement) {
+  const arcs = arcsOf(fleet, ids, style), pieces = leaving(arcs, movement?.flows ?? [], style);
   const faint = arc => arc.pale || pieces.length;
-  const marked = (arcs.length <= MARKED ? arcs : arcs.filter(arc => arc.trouble).slice(0, 8)).filter(arc => arc.id !== undefined);
-  const targets = pieces.length <= MARKED ? pieces : pieces.slice(0, 1);
+  const marked = (arcs.length <= MAX_LABELS ? arcs : arcs.filter(arc => arc.trouble).slice(0, 8)).filter(arc => arc.id !== undefined);
+  const targets = pieces.length <= MAX_LABELS ? pieces : pieces.slice(0, 1);
   const size = 1.25;
   return html`
     <figure class="wheel">

@@ -1,12 +1,12 @@
-// The fleet view: one headline, the wheel, the nodes, and panels. It asks once a second, and changes nothing.
+// The read-only fleet view: a headline, the ring chart, the node table and panels. Polls once per second.
 import { nodesOf } from './fleet-nodes.js';
 import { change, command, history, hotKeys, lookup, routers, time } from './fleet-panels.js';
 import { wheelOf } from './fleet-wheel.js';
 import { html, nothing, render } from './lit-html.js';
-import { inOrder, looks } from './parts.js';
-import { ask, oneAtATime, pause } from './server.js';
+import { naturalSort, nodeStyles } from './parts.js';
+import { oneAtATime, pause, request } from './server.js';
 
-const EVERY = 1000, STALE = 5000;
+const POLL_INTERVAL_MS = 1000, STALE_AFTER_MS = 5000;
 const SIGNS = {
   failing: 'M8 8l16 16M24 8L8 24',
   warning: 'M16 6v13M16 26v.01',
@@ -14,10 +14,10 @@ const SIGNS = {
   well: 'M6 17l7 7L26 9',
 };
 
-/** All that is shown. `plan` and `found` are the answers to the two forms. */
+/** The view state. `plan` and `found` hold the results of the two forms. */
 const view = { cluster: new URLSearchParams(location.search).get('cluster'), kind: 'add', colours: new Map() };
 const { signal } = new AbortController();
-const question = (path, query) => ask(path, view.cluster ? { cluster: view.cluster, ...query } : query, signal);
+const requestForCluster = (path, query) => request(path, view.cluster ? { cluster: view.cluster, ...query } : query, signal);
 
 const actions = {
   draw,
@@ -28,14 +28,14 @@ const actions = {
   plan: oneAtATime(async query => {
     const { cluster } = view;
     view.asked = query;
-    const plan = query && await question('whatif', query);
+    const plan = query && await requestForCluster('whatif', query);
     if (view.asked === query && view.cluster === cluster) view.plan = plan;
     draw();
   }),
   find: oneAtATime(async key => {
     const { cluster } = view;
     view.key = key;
-    const found = key ? await question('explain', { key }) : undefined;
+    const found = key ? await requestForCluster('explain', { key }) : undefined;
     if (view.cluster === cluster) view.found = found;
     draw();
   }),
@@ -48,7 +48,7 @@ function choose(cluster) {
 }
 
 const refresh = oneAtATime(async () => {
-  const { cluster } = view, fleet = await question('fleet', {});
+  const { cluster } = view, fleet = await requestForCluster('fleet', {});
   if (view.cluster !== cluster) return;
   const changed = view.fleet?.version !== fleet.version;
   Object.assign(view, { fleet, cluster: fleet.cluster, seen: performance.now() });
@@ -57,13 +57,13 @@ const refresh = oneAtATime(async () => {
   if (view.key) actions.find(view.key);
 });
 
-/** Old figures must not look current. */
-const silence = () => performance.now() - view.seen > STALE && !document.hidden && view.asking && {
+/** Returns a warning headline if the router has stopped responding, so that stale data does not look current. */
+const staleHeadline = () => performance.now() - view.seen > STALE_AFTER_MS && !document.hidden && view.asking && {
   level: 'failing', kind: 'silent', title: 'This router does not answer.', text: 'All figures below are old. Is clockwise up still running?',
 };
 
 function headline({ clusters, cluster, headlines }) {
-  const [{ level, kind, title, text, since, command: remedy }, ...others] = silence() ? [silence()] : headlines;
+  const [{ level, kind, title, text, since, command: remedy }, ...others] = staleHeadline() ? [staleHeadline()] : headlines;
   const elsewhere = clusters.filter(({ name, down }) => down && name !== cluster);
   document.title = `${title} · ${cluster} · Clockwise`;
   return html`
@@ -88,38 +88,38 @@ function draw() {
   const { fleet, plan, colours } = view;
   if (!fleet) return;
   const movement = fleet.move ?? (plan?.problem ? undefined : plan);
-  // The present nodes get their colours first, so a plan changes none of them.
-  const present = inOrder(fleet.nodes.map(node => node.id));
-  const known = looks(present, colours);
-  const coming = (movement?.flows ?? []).flatMap(flow => [flow.from, flow.to]).filter(id => !known.has(id));
-  const nodes = coming.length ? looks([...present, ...new Set(coming)], new Map(colours)) : known;
-  const look = id => nodes.get(id) ?? looks([id]).get(id);
+  // Assign colors to the current nodes first, so that a plan does not change them.
+  const present = naturalSort(fleet.nodes.map(node => node.id));
+  const known = nodeStyles(present, colours);
+  const joining = (movement?.flows ?? []).flatMap(flow => [flow.from, flow.to]).filter(id => !known.has(id));
+  const nodes = joining.length ? nodeStyles([...present, ...new Set(joining)], new Map(colours)) : known;
+  const style = id => nodes.get(id) ?? nodeStyles([id]).get(id);
   render(html`
-    <div class="fleet ${silence() ? 'old' : ''}">
+    <div class="fleet ${staleHeadline() ? 'old' : ''}">
       ${headline(fleet)}
       <main>
-        ${wheelOf(fleet, present, look, movement)}
-        ${nodesOf(fleet, present, look)}
-        ${change(view, present, look, actions)}
-        ${lookup(view, look, actions)}
-        ${hotKeys(fleet, look)}
+        ${wheelOf(fleet, present, style, movement)}
+        ${nodesOf(fleet, present, style)}
+        ${change(view, present, style, actions)}
+        ${lookup(view, style, actions)}
+        ${hotKeys(fleet, style)}
         <div class="record">${routers(fleet)}${history(fleet)}</div>
       </main>
     </div>`, document.getElementById('page'));
 }
 
-async function follow() {
-  setInterval(() => silence() && draw(), EVERY);
+async function poll() {
+  setInterval(() => staleHeadline() && draw(), POLL_INTERVAL_MS);
   for (;;) {
     view.seen = performance.now();
     view.asking = true;
     await refresh();
     view.asking = false;
-    await pause(EVERY);
-    await new Promise(requestAnimationFrame); // never comes while the tab is hidden
+    await pause(POLL_INTERVAL_MS);
+    await new Promise(requestAnimationFrame); // pauses polling while the tab is hidden
   }
 }
 
-// The addresses of the lesson's scenes also work where the fleet comes first.
+// Redirect links to a lesson scene when the fleet view is the start page.
 if (location.hash && location.hash !== '#load') location.replace(`lesson${location.search}${location.hash}`);
-else follow();
+else poll();

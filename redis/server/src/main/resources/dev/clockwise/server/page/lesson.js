@@ -1,8 +1,8 @@
-// The lesson: which scenes there are, and which one the address names.
+// The lesson's list of scenes, and navigation by URL fragment.
 import { full, miss } from './cache.js';
 import { crash, join, rules } from './changes.js';
 import { arrival, copies, key, loss, points, weight } from './scenes.js';
-import { ask } from './server.js';
+import { request } from './server.js';
 import { show, step } from './stage.js';
 
 const SCENES = [
@@ -20,14 +20,14 @@ const SCENES = [
   { id: 'load', name: 'Your nodes', open: () => new Promise(() => location.replace('fleet')) },
 ].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 
-let visit;
+let controller;
 
-async function go() {
+async function openScene() {
   const { id, name, open } = SCENES.find(scene => `#${scene.id}` === location.hash) ?? SCENES[0];
-  const first = !visit;
-  visit?.abort();
-  const { signal } = visit = new AbortController();
-  const scene = await open((path, query = {}) => ask(path, query, signal));
+  const first = !controller;
+  controller?.abort();
+  const { signal } = controller = new AbortController();
+  const scene = await open((path, query = {}) => request(path, query, signal));
   const action = { name: id === SCENES.at(-1).id ? 'Again' : 'Next', run: () => step(1) };
   const enter = () => {
     if (signal.aborted) return;
@@ -35,10 +35,10 @@ async function go() {
     show(scene, { id, links: SCENES, action });
     scrollTo(0, 0);
   };
-  // The ring stands in the same place in both pictures, so only its colours seem to change. A fade may be skipped.
+  // Cross-fade between scenes. The browser may skip the transition, which is not an error.
   if (first || !document.startViewTransition) enter();
   else document.startViewTransition(enter).ready.catch(() => {});
 }
 
-addEventListener('hashchange', go);
-go();
+addEventListener('hashchange', openScene);
+openScene();

@@ -1,27 +1,27 @@
-// Time. Every picture is a function of t, which runs from 0 to 1.
+// Animation timing. Every frame is a function of t, which runs from 0 to 1.
 
 const reduced = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** Whether the reader asked for less motion. Then the same steps are fades. */
-export let calm = reduced.matches;
-reduced.addEventListener('change', () => { calm = reduced.matches; });
+/** Whether the user prefers reduced motion, in which case movements become fades. */
+export let reducedMotion = reduced.matches;
+reduced.addEventListener('change', () => { reducedMotion = reduced.matches; });
 
-export const clamp = (x, least = 0, most = 1) => Math.min(most, Math.max(least, x));
-export const mix = (from, to, part) => from * (1 - part) + to * part;
+export const clamp = (x, min = 0, max = 1) => Math.min(max, Math.max(min, x));
+export const lerp = (from, to, part) => from * (1 - part) + to * part;
 
-/** How much of the time between start and end has passed at t. */
+/** Returns the progress of t through an interval, clamped to the range 0 to 1. */
 export const during = (t, start, end) => clamp((t - start) / (end - start));
 
 export const ease = x => x < .5 ? 4 * x ** 3 : 1 - (2 - 2 * x) ** 3 / 2;
 export const eased = (t, start, end) => ease(during(t, start, end));
 
-/** Like eased, for something that travels. With less motion it arrives in one step. */
-export const travel = (t, start, end) => calm ? Math.round(during(t, start, end)) : eased(t, start, end);
+/** Like eased, for a moving object. With reduced motion, the object jumps to its destination. */
+export const travel = (t, start, end) => reducedMotion ? Math.round(during(t, start, end)) : eased(t, start, end);
 
-/** Goes a little too far, then settles. */
-export const overshoot = x => calm ? 1 : 1 + 2.2 * (x - 1) ** 3 + 1.2 * (x - 1) ** 2;
+/** An easing function that overshoots slightly and then settles. */
+export const overshoot = x => reducedMotion ? 1 : 1 + 2.2 * (x - 1) ** 3 + 1.2 * (x - 1) ** 2;
 
-/** A browser animation without a target. It calls draw for each frame while it runs, and costs nothing at rest. */
+/** An animation clock based on the Web Animations API. Calls draw for each frame, and only while running. */
 export class Clock {
   #animation = new Animation(new KeyframeEffect(null, null, { duration: 1, fill: 'both' }));
   #draw;

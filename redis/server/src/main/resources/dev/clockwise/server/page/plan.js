@@ -1,20 +1,20 @@
-// What plan --html writes: one scene on the lesson's stage, and the tables below it. Its facts are inside the file.
+// The page that plan --html writes: one animated scene, followed by tables. The data is embedded in the file.
 import { html, nothing, render, svg } from './lit-html.js';
-import { during, eased, mix, travel } from './motion.js';
-import { CHANGE, core, count, inOrder, looks, most, percent, plural, rows, shareText } from './parts.js';
-import { BAND, OUTSIDE, Sweep, ahead, band, hand, moves, pins } from './ring.js';
+import { during, eased, lerp, travel } from './motion.js';
+import { CHANGE, core, count, max, naturalSort, nodeStyles, percent, plural, rows, shareText } from './parts.js';
+import { BAND, OUTSIDE, Sweep, band, clockwiseDistance, hand, moves, pins } from './ring.js';
 import { show, stop } from './stage.js';
 
-const AFTER = [OUTSIDE, 290], TALL = 30, LEGEND = 16, WIDE = .035;
+const AFTER = [OUTSIDE, 290], LIFT = 30, MAX_LEGEND_ROWS = 16, MIN_LABELED_ARC = .035;
 const OTHERS = { '-1': { name: 'no node', colour: 'nobody' }, '-2': { name: 'several nodes', colour: 'several' } };
 
 const { frame, changes, warning, tables } = JSON.parse(document.getElementById('plan').textContent);
-const nodes = looks(inOrder(frame.nodes.map(node => node.id)));
+const nodes = nodeStyles(naturalSort(frame.nodes.map(node => node.id)));
 const nodeAt = number => OTHERS[number] ?? nodes.get(frame.nodes[number].id);
 const arcs = frame.arcs.map(arc => ({ ...arc, before: nodeAt(arc.before), after: nodeAt(arc.after) }));
 
-const [had, has] = ['before', 'after'].map(side => frame.nodes.filter(node => node[side]).length);
-const title = !frame.moved ? 'No key moves.' : had === has ? 'What this change moves.' : `From ${plural(had, 'node')} to ${count(has)}.`;
+const [countBefore, countAfter] = ['before', 'after'].map(side => frame.nodes.filter(node => node[side]).length);
+const title = !frame.moved ? 'No key moves.' : countBefore === countAfter ? 'What this change moves.' : `From ${plural(countBefore, 'node')} to ${count(countAfter)}.`;
 const caption = `Inside: before. Outside: after.${frame.layout === 'wheel' ? ' Keys are sorted by node.' : ''}`
   + (arcs.some(arc => arc.after.colour === 'several') ? ' Grey: to several nodes.' : '');
 const moved = `of keys move (${frame.method})`;
@@ -27,17 +27,17 @@ const list = frame.nodes.map(({ id, before, after }) => {
 
 const panel = html`
   ${warning ? html`<p class="warning">${warning}</p>` : nothing}
-  ${rows(list, { full: most(list.flatMap(row => [row.was, row.now, row.line ?? 0])), named: true, heads: ['Node and share', CHANGE] })}
+  ${rows(list, { full: max(list.flatMap(row => [row.was, row.now, row.line ?? 0])), named: true, heads: ['Node and share', CHANGE] })}
   <p class="hint">Line: a fair share. All figures are below.</p>`;
 
-// Each node gets its mark once, at an arc that is wide enough.
-const marks = [...new Map(new Sweep(0).pieces(arcs).filter(({ node, from, to }) => node.mark && to - from > WIDE)
-  .map(({ node, from, to }) => [node, { node, turn: mix(from, to, .5) }])).values()];
+// Label each node once, on an arc that is wide enough.
+const marks = [...new Map(new Sweep(0).pieces(arcs).filter(({ node, from, to }) => node.mark && to - from > MIN_LABELED_ARC)
+  .map(({ node, from, to }) => [node, { node, turn: lerp(from, to, .5) }])).values()];
 
-// A node that had no keys is only in the outer band. Its mark stands there, at its widest arc, if others have marks too.
+// A new node appears only in the outer band, so it is labeled there, on its widest arc.
 const widest = node => new Sweep(1).pieces(arcs).filter(piece => piece.node === node).sort((a, b) => b.to - b.from - (a.to - a.from))[0];
-const newMarks = list.filter(row => !row.was).slice(0, LEGEND).map(row => widest(row.node))
-  .filter(piece => piece && (marks.length || piece.to - piece.from > WIDE)).map(({ node, from, to }) => ({ node, turn: mix(from, to, .5) }));
+const newMarks = list.filter(row => !row.was).slice(0, MAX_LEGEND_ROWS).map(row => widest(row.node))
+  .filter(piece => piece && (marks.length || piece.to - piece.from > MIN_LABELED_ARC)).map(({ node, from, to }) => ({ node, turn: lerp(from, to, .5) }));
 
 function drawing(t) {
   const start = arcs[0].from, changed = arcs.findLast(moves);
@@ -45,41 +45,41 @@ function drawing(t) {
   const pale = changed ? during(t, .08, .25) : 0, sweep = new Sweep(eased(t, .3, .92), start, length);
   return [
     band(arcs, new Sweep(0), { pale }),
-    band(arcs, sweep, { pale, radii: AFTER, lifted: [AFTER[0], AFTER[1] + TALL * travel(t, .08, .25)] }),
+    band(arcs, sweep, { pale, radii: AFTER, lifted: [AFTER[0], AFTER[1] + LIFT * travel(t, .08, .25)] }),
     hand(start + sweep.painted, changed ? during(t, .26, .3) - during(t, .92, 1) : 0),
     pins(marks, { stems: false }),
     svg`<g class="outer">${pins(newMarks.map(mark => ({ ...mark, size: 1.25, shown: sweep.passed(mark.turn) })),
-      { stems: false, orbit: (AFTER[0] + AFTER[1] + TALL) / 2 })}</g>`,
+      { stems: false, orbit: (AFTER[0] + AFTER[1] + LIFT) / 2 })}</g>`,
   ];
 }
 
 function view(t, pointer) {
-  const onRing = pointer?.radius > BAND[0] && pointer.radius < AFTER[1] + TALL;
-  const under = onRing && arcs.find(arc => ahead(arc.from, pointer.turn) < arc.to - arc.from);
+  const onRing = pointer?.radius > BAND[0] && pointer.radius < AFTER[1] + LIFT;
+  const hovered = onRing && arcs.find(arc => clockwiseDistance(arc.from, pointer.turn) < arc.to - arc.from);
   return {
     title,
     text: changes.slice(0, 2).join('; ') + (changes.length > 2 ? '; and more.' : '.'),
     panel,
     disc: { drawing: drawing(t), core: core('', html`${percent(frame.moved, 1)}<small> %</small>`, moved), caption },
-    tip: under && html`<bdi>${under.before.name}</bdi> ${moves(under) ? html`→ <bdi>${under.after.name}</bdi>` : 'keeps these keys'}`,
+    tip: hovered && html`<bdi>${hovered.before.name}</bdi> ${moves(hovered) ? html`→ <bdi>${hovered.after.name}</bdi>` : 'keeps these keys'}`,
   };
 }
 
-/** Leaves out the middle: names often differ only at their ends. */
+/** Truncates a name in the middle, because names often differ only at their ends. */
 const shortened = ([...name]) => (name.length > 30 ? [...name.slice(0, 15), '…', ...name.slice(-14)] : name).join('');
 
-/** The last picture with its words, all in SVG. */
+/** Renders the final frame and its legend as a standalone SVG. */
 const picture = () => html`
   <svg class="picture" viewBox="-850 -350 1220 760" width="1220" height="760">
     <rect x="-850" y="-350" width="1220" height="760" />
     <text x="-810" y="-280" font-size="40" font-weight="700">${title}</text>
-    ${list.slice(0, LEGEND).map(({ node, was, now }, i) => svg`
+    ${list.slice(0, MAX_LEGEND_ROWS).map(({ node, was, now }, i) => svg`
       <g transform="translate(-800 ${i * 34 - 220})" font-size="18">
         <g class="pin ${node.colour}" transform="translate(0 -6) scale(.8)"><circle r="15" /><text data-length=${node.mark.length}>${node.mark}</text></g>
         <text x="22" font-family="monospace" font-size="15">${shortened(node.name)}</text>
         <text x="440" text-anchor="end">${percent(was)} → ${percent(now)} %</text>
       </g>`)}
-    <text x="-810" y="330" font-size="18">${list.length > LEGEND ? `and ${plural(list.length - LEGEND, 'more node')}` : ''}</text>
+    <text x="-810" y="330" font-size="18">${list.length > MAX_LEGEND_ROWS ? `and ${plural(list.length - MAX_LEGEND_ROWS, 'more node')}` : ''}</text>
     <text x="-810" y="390" font-size="13">${warning}</text>
     ${drawing(1)}
     <g text-anchor="middle" font-size="20">
@@ -88,7 +88,7 @@ const picture = () => html`
     </g>
   </svg>`;
 
-/** A browser gives a mixed colour as color(srgb …), which few other programs read. */
+/** Converts the browser's color(srgb …) notation, which few other programs support, to rgb(). */
 const inRgb = value => value.replace(/color\(srgb (.*)\)/, (_, parts) => `rgb(${parts.split(' ').map(part => Math.round(255 * part))})`);
 
 /** Saves the picture. Its style goes into attributes, so that any program can show it. */

@@ -1,7 +1,7 @@
-// Everything round, in SVG. A place is a turn: 0 is twelve o'clock, and 1 is once round, clockwise.
-// Lengths are units of a box of 664. Things that look alike share one path, which keeps a frame cheap.
+// SVG drawing for the ring. An angle is a `turn`: 0 is twelve o'clock, and 1 is a full clockwise revolution. Lengths
+// are relative to a 664-unit view box. Shapes with the same style share one path, which keeps frames cheap.
 import { nothing, render, svg } from './lit-html.js';
-import { calm, clamp, mix, overshoot } from './motion.js';
+import { clamp, lerp, overshoot, reducedMotion } from './motion.js';
 
 export const BOX = 664;
 export const BAND = [208, 230];
@@ -11,51 +11,51 @@ const TAU = 2 * Math.PI, SVG = 'http://www.w3.org/2000/svg';
 
 const phone = matchMedia('(max-width: 719px)');
 
-/** Marks are drawn larger where the ring is small. */
+/** Returns the scale for labels, which are larger on small screens. */
 export const zoom = () => phone.matches ? 1.45 : 1;
 
-const short = number => Math.round(number * 100) / 100;
+const round2 = number => Math.round(number * 100) / 100;
 const xy = (turn, radius) => [radius * Math.sin(turn * TAU), -radius * Math.cos(turn * TAU)];
-export const at = (turn, radius) => `${short(radius * Math.sin(turn * TAU))} ${short(-radius * Math.cos(turn * TAU))}`;
+export const polarPoint = (turn, radius) => `${round2(radius * Math.sin(turn * TAU))} ${round2(-radius * Math.cos(turn * TAU))}`;
 
-/** How far it is from one place to another, clockwise. */
-export const ahead = (from, to) => to - from - Math.floor(to - from);
+/** Returns the clockwise distance between two angles. */
+export const clockwiseDistance = (from, to) => to - from - Math.floor(to - from);
 
 function curve(from, to, radius) {
   const length = Math.abs(to - from), half = (from + to) / 2;
   if (length > .4) return curve(from, half, radius) + curve(half, to, radius);
-  return length < .004 ? `L${at(to, radius)}` : `A${radius} ${radius} 0 0 ${to > from ? 1 : 0} ${at(to, radius)}`;
+  return length < .004 ? `L${polarPoint(to, radius)}` : `A${radius} ${radius} 0 0 ${to > from ? 1 : 0} ${polarPoint(to, radius)}`;
 }
 
-/** Paints pieces of { from, to, node } between two radii. A piece may have radii of its own. */
+/** Draws sectors of { from, to, node } between two radii, which each sector may override. */
 export function sectors(pieces, radii = BAND, pale = 0) {
   const paths = new Map();
   for (const { from, to, node, radii: [inner, outer] = radii } of pieces) {
     if (to <= from || outer <= inner) continue;
-    const shape = `M${at(from, outer)}${curve(from, to, outer)}L${at(to, inner)}${curve(to, from, inner)}Z`;
+    const shape = `M${polarPoint(from, outer)}${curve(from, to, outer)}L${polarPoint(to, inner)}${curve(to, from, inner)}Z`;
     paths.set(node.colour, (paths.get(node.colour) ?? '') + shape);
   }
-  return svg`<g class="arcs" .style=${`--pale:${short(pale)}`}>
+  return svg`<g class="arcs" .style=${`--pale:${round2(pale)}`}>
     ${[...paths].map(([colour, d]) => svg`<path class=${colour} d=${d} />`)}</g>`;
 }
 
-/** A change is painted clockwise. A sweep says how far the paint has come, from one place over some length. */
+/** The progress of a change that is animated clockwise, from a start angle over a given length. */
 export class Sweep {
   static #FLIP = .02;
 
   constructor(done, from = 0, length = 1) {
     Object.assign(this, { done, from, reach: done * (length + Sweep.#FLIP) });
-    this.painted = calm ? Math.round(done) : clamp(this.reach, 0, length);
-    // With less motion all changes at once: the old colour fades out, and the new one fades in.
-    this.fade = calm ? Math.sin(Math.PI * done) : 0;
+    this.painted = reducedMotion ? Math.round(done) : clamp(this.reach, 0, length);
+    // With reduced motion, the old color fades out and the new one fades in.
+    this.fade = reducedMotion ? Math.sin(Math.PI * done) : 0;
   }
 
-  /** How far a key at this place has flipped, from 0 to 1. It takes five steps, so that neighbours look alike. */
+  /** Returns the transition progress at an angle, from 0 to 1. It is quantized so that neighbors share a path. */
   passed(turn) {
-    return calm || this.done === 1 ? this.done : Math.round(5 * clamp((this.reach - ahead(this.from, turn)) / Sweep.#FLIP)) / 5;
+    return reducedMotion || this.done === 1 ? this.done : Math.round(5 * clamp((this.reach - clockwiseDistance(this.from, turn)) / Sweep.#FLIP)) / 5;
   }
 
-  /** The pieces of these arcs as they are painted now. Neighbours of one node are joined, or a seam would show. */
+  /** Returns the arcs' sectors at the current progress. Adjacent sectors of one node are merged to avoid seams. */
   pieces(arcs) {
     const pieces = [];
     const add = (from, to, node) => {
@@ -64,7 +64,7 @@ export class Sweep {
       else if (to > from) pieces.push({ from, to, node });
     };
     for (const { from, to, before, after } of arcs) {
-      const edge = this.done === 1 ? to : clamp(from + this.painted - ahead(this.from, from), from, to);
+      const edge = this.done === 1 ? to : clamp(from + this.painted - clockwiseDistance(this.from, from), from, to);
       add(from, edge, after);
       add(edge, to, before);
     }
@@ -74,7 +74,7 @@ export class Sweep {
 
 export const moves = arc => arc.before !== arc.after;
 
-/** The band. What moves keeps its colour and stands out by `lift`; the rest turns pale. */
+/** Draws the ownership band. Moving arcs keep their color and are raised by `lift`; the others fade. */
 export function band(arcs, sweep, { pale = 0, lift = 0, radii = BAND, lifted = radii.map(radius => radius + lift) }) {
   if (!pale && !lift && !sweep.fade) return sectors(sweep.pieces(arcs), radii);
   return [
@@ -83,22 +83,22 @@ export function band(arcs, sweep, { pale = 0, lift = 0, radii = BAND, lifted = r
   ];
 }
 
-const alike = (a, b) => b && a.node === b.node && a.pale === b.pale && a.size === b.size && a.lift === b.lift;
+const sameStyle = (a, b) => b && a.node === b.node && a.pale === b.pale && a.size === b.size && a.lift === b.lift;
 
 function dots({ keys, looks }) {
   const paths = [];
   keys.forEach((key, i) => {
-    const look = looks[i];
-    let path = paths.find(each => alike(look, each.look));
-    if (!path) paths.push(path = { look, d: '' });
-    path.d += look.lift ? `M${at(key.turn, key.radius + look.lift)}h.01` : key.dot;
+    const style = looks[i];
+    let path = paths.find(item => sameStyle(style, item.look));
+    if (!path) paths.push(path = { look: style, d: '' });
+    path.d += style.lift ? `M${polarPoint(key.turn, key.radius + style.lift)}h.01` : key.dot;
   });
   return paths.map(({ look: { node, pale, size }, d }) =>
-    svg`<path class=${node.colour} .style=${`--pale:${short(pale)}`} stroke-width=${short(DOT * size)} d=${d} />`);
+    svg`<path class=${node.colour} .style=${`--pale:${round2(pale)}`} stroke-width=${round2(DOT * size)} d=${d} />`);
 }
 
-/** Keys as dots. Each stands at its exact place, in the lowest row that is free there. */
-export class Swarm {
+/** Draws keys as dots, each at its exact angle in the innermost free row. */
+export class KeyCloud {
   // A sweep changes one or two slices in a frame. The others are not drawn again.
   #slices = Array.from({ length: SLICES }, () => []);
   #layers = new WeakMap();
@@ -112,45 +112,48 @@ export class Swarm {
       if (i < 0) i = rows.push({ first: key.turn }) - 1;
       rows[i].last = key.turn;
       key.radius = FIRST_ROW + i * ROW;
-      key.dot = `M${at(key.turn, key.radius)}h.01`;
-      this.#slices[Math.floor(ahead(0, key.turn) * SLICES)].push(key);
+      key.dot = `M${polarPoint(key.turn, key.radius)}h.01`;
+      this.#slices[Math.floor(clockwiseDistance(0, key.turn) * SLICES)].push(key);
     }
   }
 
-  /** Draws each key as look(key) says: { node, pale, size, lift }. Each object given as `layer` has elements of its own. */
-  draw(layer, look) {
+  /**
+   * Draws each key with the { node, pale, size, lift } that `style` returns. SVG elements are cached per `layer`
+   * object.
+   */
+  draw(layer, style) {
     if (!this.#layers.has(layer)) {
       this.#layers.set(layer, this.#slices.map(keys => ({ keys, looks: [], element: document.createElementNS(SVG, 'g') })));
     }
     return svg`<g class="keys">${this.#layers.get(layer).map(slice => {
-      if (!slice.keys.every((key, i) => alike(look(key), slice.looks[i]))) {
-        slice.looks = slice.keys.map(look);
+      if (!slice.keys.every((key, i) => sameStyle(style(key), slice.looks[i]))) {
+        slice.looks = slice.keys.map(style);
         render(dots(slice), slice.element);
       }
       return slice.element;
     })}</g>`;
   }
 
-  /** The dot that is nearest to a pointer. */
+  /** Returns the key nearest to a pointer, and whether the pointer touches it. */
   under({ turn, radius }) {
     const [x, y] = xy(turn, radius);
     const distance = key => {
       const [u, v] = xy(key.turn, key.radius);
       return Math.hypot(u - x, v - y);
     };
-    const key = this.keys.reduce((best, each) => distance(each) < distance(best) ? each : best);
+    const key = this.keys.reduce((best, item) => distance(item) < distance(best) ? item : best);
     return { key, touched: distance(key) < DOT };
   }
 }
 
-/** Makes the dots of these keys hollow: their node does not have them. */
+/** Draws hollow dots for keys that their node does not have. */
 export const holes = keys => svg`<path class="holes" d=${keys.map(key => key.dot).join('')} />`;
 
-export const circled = key => key ? svg`<circle class="circled" r="7" transform="translate(${at(key.turn, key.radius)})" />` : nothing;
+export const circled = key => key ? svg`<circle class="circled" r="7" transform="translate(${polarPoint(key.turn, key.radius)})" />` : nothing;
 
-/** Where each mark stands: it steps aside if another one is too close. */
+/** Moves overlapping labels apart. */
 function spread(list, orbit) {
-  const marks = list.map(pin => ({ size: 1, shown: 1, ...pin, place: ahead(0, pin.turn) })).sort((a, b) => a.place - b.place);
+  const marks = list.map(pin => ({ size: 1, shown: 1, ...pin, place: clockwiseDistance(0, pin.turn) })).sort((a, b) => a.place - b.place);
   for (let round = 0; round < 40 && marks.length > 1; round++) {
     marks.forEach((mark, i) => {
       const last = i === marks.length - 1, next = marks[last ? 0 : i + 1];
@@ -162,12 +165,12 @@ function spread(list, orbit) {
   return marks;
 }
 
-/** Nodes on the ring: { node, turn, size, shown, hollow }. A stem shows the exact place. */
+/** Draws node labels from { node, turn, size, shown, hollow }. A stem points to the exact angle. */
 export function pins(list, { stems = true, orbit = ORBIT, choose } = {}) {
   return spread(list, orbit).filter(pin => pin.shown).map(({ node, turn, place, size, shown, hollow }) => svg`
-    <g class="pin ${node.colour} ${hollow ? 'hollow' : ''}" opacity=${short(clamp(shown * 2))} @click=${() => choose?.(node.id)}>
-      <path d=${stems ? `M${at(place, orbit + 12)}L${at(turn, BAND[0] - 1)}L${at(turn, BAND[1])}` : nothing} />
-      <g transform="translate(${at(place, orbit)}) scale(${short(zoom() * size * mix(.4, 1, overshoot(shown)))})">
+    <g class="pin ${node.colour} ${hollow ? 'hollow' : ''}" opacity=${round2(clamp(shown * 2))} @click=${() => choose?.(node.id)}>
+      <path d=${stems ? `M${polarPoint(place, orbit + 12)}L${polarPoint(turn, BAND[0] - 1)}L${polarPoint(turn, BAND[1])}` : nothing} />
+      <g transform="translate(${polarPoint(place, orbit)}) scale(${round2(zoom() * size * lerp(.4, 1, overshoot(shown)))})">
         <circle r="15" /><text y="1" data-length=${node.mark.length}>${node.mark}</text>
       </g>
     </g>`);
@@ -176,11 +179,11 @@ export function pins(list, { stems = true, orbit = ORBIT, choose } = {}) {
 export const track = svg`<circle class="track" r=${MIDDLE} />`;
 
 export const hand = (turn, shown) =>
-  calm || !shown ? nothing : svg`<path class="hand" d="M${at(turn, 150)}L${at(turn, 326)}" opacity=${short(shown)} />`;
+  reducedMotion || !shown ? nothing : svg`<path class="hand" d="M${polarPoint(turn, 150)}L${polarPoint(turn, 326)}" opacity=${round2(shown)} />`;
 
-/** A key's walk: from its seat on the band to the orbit of the marks, and along it. So it really meets them. */
+/** Draws a lookup's path from the key's position clockwise to a node label. */
 export const trail = (from, to, seated) => !seated ? nothing : svg`
   ${to > from ? svg`
-    <path class="trail" d="M${at(from, MIDDLE)}L${at(from, ORBIT)}${curve(from, to, ORBIT)}" />
-    <circle class="walker" r=${8 * zoom()} transform="translate(${at(to, ORBIT)})" />` : nothing}
-  <circle class="walker" r=${short(11 * zoom() * overshoot(seated))} transform="translate(${at(from, MIDDLE)})" />`;
+    <path class="trail" d="M${polarPoint(from, MIDDLE)}L${polarPoint(from, ORBIT)}${curve(from, to, ORBIT)}" />
+    <circle class="walker" r=${8 * zoom()} transform="translate(${polarPoint(to, ORBIT)})" />` : nothing}
+  <circle class="walker" r=${round2(11 * zoom() * overshoot(seated))} transform="translate(${polarPoint(from, MIDDLE)})" />`;

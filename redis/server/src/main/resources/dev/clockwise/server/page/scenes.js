@@ -1,64 +1,64 @@
-// The first six scenes on the lesson's ring. Each asks the server for its facts and returns a scene, as stage.js describes it.
+// The lesson's first six scenes. Each function fetches its data and returns a scene as defined in stage.js.
 import { html, nothing } from './lit-html.js';
-import { calm, during, eased, mix, travel } from './motion.js';
-import { CHANGE, badge, core, count, looks, percent, plural, quoted, rows, shareText, slider } from './parts.js';
-import { BAND, Swarm, Sweep, ahead, band, circled, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
+import { during, eased, lerp, reducedMotion, travel } from './motion.js';
+import { CHANGE, badge, core, count, nodeStyles, percent, plural, rows, shareText, shellQuote, slider } from './parts.js';
+import { BAND, KeyCloud, Sweep, band, circled, clockwiseDistance, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
 import { oneAtATime } from './server.js';
 import { play, stop } from './stage.js';
 
 export const ALL = [...'ABCDE'];
-export const NODES = looks(ALL), STILL = new Sweep(0);
+export const NODES = nodeStyles(ALL), STILL = new Sweep(0);
 const named = id => badge(NODES.get(id));
-export const without = id => ALL.filter(each => each !== id);
+export const without = id => ALL.filter(item => item !== id);
 export const command = (verb, nodes, points, more = '') =>
   `clockwise ${verb} --nodes ${nodes} --placement lesson --points ${points} ${more}`.trim();
 
-/** The drawn keys. They are there once a frame has come. */
-export let swarm;
-let firstWalk;
+/** The sample keys. Initialized when the first frame is loaded. */
+export let keyCloud;
+let initialLookup;
 
-/** A change of the lesson's ring, with the look of a node wherever the server names one. */
-export async function frameOf(ask, query) {
-  const [frame, keys] = await Promise.all([ask('frame', query), swarm ?? ask('keys')]);
-  swarm ??= new Swarm(keys.turns);
-  const nodes = frame.nodes.map(each => ({ ...each, node: NODES.get(each.id) }));
+/** Fetches a change of the lesson's ring, and attaches each node's display style. */
+export async function fetchFrame(request, query) {
+  const [frame, keys] = await Promise.all([request('frame', query), keyCloud ?? request('keys')]);
+  keyCloud ??= new KeyCloud(keys.turns);
+  const nodes = frame.nodes.map(item => ({ ...item, node: NODES.get(item.id) }));
   const arcs = frame.arcs.map(arc => ({ ...arc, before: nodes[arc.before].node, after: nodes[arc.after].node }));
   return { ...frame, nodes, arcs };
 }
 
-/** The plain ring, and the way of user:42 on it. Two scenes share them. */
-export const plainWalk = async ask => firstWalk ??= await Promise.all([frameOf(ask, {}), ask('walk', { key: 'user:42' })]);
+/** Fetches the initial ring and the lookup of user:42, once for all scenes. */
+export const fetchInitialLookup = async request => initialLookup ??= await Promise.all([fetchFrame(request, {}), request('walk', { key: 'user:42' })]);
 
 export const pointsOf = (frame, side) => frame.points[side].map(({ node, turn }) => ({ node: NODES.get(node), turn }));
 
-/** The keys during a sweep. A key flips and swells. It never blends, because a mixed colour would name no node. */
+/** Draws the keys during a transition. A key switches color abruptly, because a blend would match no node. */
 export function keys(owners, sweep, { pale = () => 0, lift = 0 }) {
-  return swarm.draw(owners, key => {
+  return keyCloud.draw(owners, key => {
     const before = owners.before[key.number], after = owners.after[key.number];
     if (before === after) return { node: NODES.get(before), pale: pale(key), size: 1, lift: 0 };
-    const passed = sweep.passed(key.turn), size = calm ? 1 : 1 + 2 * passed * (1 - passed);
+    const passed = sweep.passed(key.turn), size = reducedMotion ? 1 : 1 + 2 * passed * (1 - passed);
     return { node: NODES.get(passed > .5 ? after : before), pale: sweep.fade, size, lift };
   });
 }
 
-export async function arrival(ask) {
+export async function arrival(request) {
   const change = { nodes: without('E'), nodesAfter: ALL };
-  const [frame, modulo] = await Promise.all([frameOf(ask, change), ask('modulo', change)]);
+  const [frame, modulo] = await Promise.all([fetchFrame(request, change), request('modulo', change)]);
   const start = frame.arcs.find(moves).from;
-  const moving = owners => swarm.keys.filter(key => owners.before[key.number] !== owners.after[key.number]);
+  const moving = owners => keyCloud.keys.filter(key => owners.before[key.number] !== owners.after[key.number]);
   const byModulo = moving(modulo), byRing = moving(frame.keys);
-  const fate = ({ before, after }, { number }) =>
+  const describeMove = ({ before, after }, { number }) =>
     before[number] === after[number] ? `stays on ${after[number]}` : `${before[number]} → ${after[number]}`;
   return {
     ms: 5200,
     view(t, pointer) {
       const arrived = during(t, .1, .2), lift = 7 * travel(t, .9, 1);
-      const sweep = new Sweep(calm ? during(t, .4, .6) : mix(eased(t, .22, .88), during(t, .22, .88), .5), start);
+      const sweep = new Sweep(reducedMotion ? during(t, .4, .6) : lerp(eased(t, .22, .88), during(t, .22, .88), .5), start);
       const pale = key => sweep.passed(key.turn);
-      const near = pointer && swarm.under(pointer), key = near?.touched && near.key;
+      const near = pointer && keyCloud.under(pointer), key = near?.touched && near.key;
       const marks = [hand(start + sweep.painted, during(t, .2, .23) - during(t, .88, .94)), circled(key)];
       const counted = (rule, moved) =>
-        core(rule, moved.filter(each => sweep.passed(each.turn) > .5).length, `of ${count(swarm.keys.length)} keys move`);
+        core(rule, moved.filter(item => sweep.passed(item.turn) > .5).length, `of ${count(keyCloud.keys.length)} keys move`);
       const nodes = pointsOf(frame, 'after').map(pin => ({ ...pin, shown: pin.node.id === 'E' ? arrived : 1 }));
       return {
         title: 'A fifth node arrives.',
@@ -73,18 +73,18 @@ export async function arrival(ask) {
           core: counted('the ring', byRing),
           caption: html`Consistent hashing: ${named('E')} takes just one arc.`,
         },
-        tip: key && `${key.name} · mod: ${fate(modulo, key)} · ring: ${fate(frame.keys, key)}`,
+        tip: key && `${key.name} · mod: ${describeMove(modulo, key)} · ring: ${describeMove(frame.keys, key)}`,
         commands: [command('plan', without('E'), 1, '--add E --keys <(seq -f user:%g 0 999)')],
       };
     },
   };
 }
 
-export async function key(ask) {
-  let [frame, way] = await plainWalk(ask);
-  let typed = way.key, handFrom = 0, handAt = 0;
+export async function key(request) {
+  let [frame, lookup] = await fetchInitialLookup(request);
+  let typed = lookup.key, handFrom = 0, handAt = 0;
   const follow = oneAtATime(async () => {
-    [way, handFrom] = [await ask('walk', { key: typed.toWellFormed() }), handAt];
+    [lookup, handFrom] = [await request('walk', { key: typed.toWellFormed() }), handAt];
     scene.ms = 2200;
     play(.1);
   });
@@ -94,12 +94,12 @@ export async function key(ask) {
   };
   const scene = {
     ms: 4200,
-    pick: pointer => choose(swarm.under(pointer).key.name),
+    pick: pointer => choose(keyCloud.under(pointer).key.name),
     view(t) {
-      const owner = NODES.get(way.owner), pale = during(t, 0, .1), unlit = pale - during(t, .82, .95);
-      const walked = way.turn + ahead(way.turn, way.turns[0]) * travel(t, .46, .84);
+      const owner = NODES.get(lookup.owner), pale = during(t, 0, .1), unlit = pale - during(t, .82, .95);
+      const walked = lookup.turn + clockwiseDistance(lookup.turn, lookup.turns[0]) * travel(t, .46, .84);
       const owned = arc => arc.after === owner;
-      handAt = mix(handFrom, way.turn, travel(t, .1, .36));
+      handAt = lerp(handFrom, lookup.turn, travel(t, .1, .36));
       return {
         title: 'Every key has its place.',
         text: 'A hash turns each name into a place on the ring, for keys and for nodes. A key walks clockwise, and the first node it meets keeps it.',
@@ -108,66 +108,66 @@ export async function key(ask) {
           <input class="field ${typed.length > 14 ? 'long' : ''}" id="typed" .value=${typed} maxlength="100" autocomplete="off"
             autocapitalize="off" spellcheck="false" @input=${event => choose(event.target.value)}>
           <dl>
-            <div><dt class="label">hash</dt><dd>${way.position}</dd></div>
-            <div><dt class="label">place</dt><dd>${percent(way.turn, 2)} %</dd></div>
+            <div><dt class="label">hash</dt><dd>${lookup.position}</dd></div>
+            <div><dt class="label">place</dt><dd>${percent(lookup.turn, 2)} %</dd></div>
           </dl>`,
         disc: {
           drawing: [
             sectors(STILL.pieces(frame.arcs.filter(arc => !owned(arc))), BAND, pale),
             sectors(STILL.pieces(frame.arcs.filter(owned)), BAND, unlit),
-            keys(frame.keys, STILL, { pale: each => frame.keys.after[each.number] === owner.id ? unlit : pale }),
+            keys(frame.keys, STILL, { pale: item => frame.keys.after[item.number] === owner.id ? unlit : pale }),
             hand(handAt, during(t, 0, .1) - during(t, .4, .48)),
-            trail(way.turn, walked, during(t, .34, .42)),
+            trail(lookup.turn, walked, during(t, .34, .42)),
             pins(pointsOf(frame, 'after').map(pin => ({ ...pin, size: pin.node === owner ? 1 + .25 * travel(t, .82, .92) : 1 }))),
           ],
           core: t < .84
             ? core('', html`${percent(handAt, 0)}<small> %</small>`, 'of the way round')
             : html`${badge(owner, 'big')} <span class="what">keeps it</span>`,
         },
-        commands: [command('explain', ALL, 1, (way.key.startsWith('-') ? '-- ' : '') + quoted(way.key))],
+        commands: [command('explain', ALL, 1, (lookup.key.startsWith('-') ? '-- ' : '') + shellQuote(lookup.key))],
       };
     },
   };
   return scene;
 }
 
-/** The rows of a change that is partly done. Once it has `begun`, they also show what each node had. */
+/** Returns the bar chart rows of a change in progress. Once it has `begun`, they include the previous shares. */
 function shareRows(frame, done, { begun, chosen, lines }) {
   return frame.nodes.map(({ node, before, after }) => {
-    const now = mix(before.share, after?.share ?? 0, done), stopped = begun && !after;
+    const now = lerp(before.share, after?.share ?? 0, done), stopped = begun && !after;
     const was = begun && before.share !== after?.share ? before.share : undefined;
     return {
       node, now, was, hollow: stopped, pressed: node.id === chosen,
-      line: lines && !stopped ? mix(before.asked, after?.asked ?? 0, done) : 0,
+      line: lines && !stopped ? lerp(before.asked, after?.asked ?? 0, done) : 0,
       text: stopped ? html`<small>${percent(was)} → stopped</small>` : shareText(now, was),
     };
   });
 }
 
-export async function loss(ask) {
-  let frame = await frameOf(ask, { nodesAfter: without('C') });
+export async function loss(request) {
+  let frame = await fetchFrame(request, { nodesAfter: without('C') });
   const choose = oneAtATime(async id => {
-    frame = await frameOf(ask, { nodesAfter: without(id) });
+    frame = await fetchFrame(request, { nodesAfter: without(id) });
     play(.08);
   });
   return {
     ms: 3800,
     view(t) {
-      const { from, to, before: lost, after: heir } = frame.arcs.find(moves);
+      const { from, to, before: lost, after: successor } = frame.arcs.find(moves);
       const done = eased(t, .32, .78), sweep = new Sweep(done, from, to - from);
       const begun = t > .1, pale = during(t, .15, .3), lift = 9 * travel(t, .18, .3);
-      const { before, after } = frame.nodes.find(each => each.node === heir), last = after.share / before.share;
+      const { before, after } = frame.nodes.find(item => item.node === successor), last = after.share / before.share;
       const nodes = pointsOf(frame, 'before').map(pin =>
-        ({ ...pin, hollow: begun && pin.node === lost, size: pin.node === heir ? 1 + .25 * travel(t, .32, .78) : 1 }));
+        ({ ...pin, hollow: begun && pin.node === lost, size: pin.node === successor ? 1 + .25 * travel(t, .32, .78) : 1 }));
       return {
-        title: html`${badge(lost)} stops. <br>${badge(heir)} takes everything.`,
+        title: html`${badge(lost)} stops. <br>${badge(successor)} takes everything.`,
         text: html`All keys of ${badge(lost)} now belong to the next node. Could one of your servers take so much more?`,
         panel: html`
           ${rows(shareRows(frame, done, { begun, chosen: lost.id }), { full: .56, choose, verb: 'Stop', heads: ['Share of the ring, exact', CHANGE] })}
           <p class="hint">Press another node to stop it.</p>`,
         disc: {
           drawing: [band(frame.arcs, sweep, { pale, lift }), keys(frame.keys, sweep, { pale: () => pale, lift }), pins(nodes, { choose })],
-          core: core(html`${badge(heir)} now has`, `${mix(1, last, done).toFixed(last >= 10 ? 0 : last < 1.05 ? 2 : 1)}×`, 'as many keys'),
+          core: core(html`${badge(successor)} now has`, `${lerp(1, last, done).toFixed(last >= 10 ? 0 : last < 1.05 ? 2 : 1)}×`, 'as many keys'),
         },
         commands: [command('balance', ALL, 1), command('balance', without(lost.id), 1)],
       };
@@ -175,42 +175,42 @@ export async function loss(ask) {
   };
 }
 
-/** Many small arcs change. They stand out by `out`, from 0 to 1, and are repainted once round. */
+/** Draws a change of many small arcs, which are raised by `out` (0 to 1) and recolored in one revolution. */
 function scattered(frame, done, out) {
   const sweep = new Sweep(done, frame.arcs[0].from);
-  const stopped = frame.nodes.find(each => !each.after)?.node;
+  const stopped = frame.nodes.find(item => !item.after)?.node;
   const marks = (side, shown) => pins(pointsOf(frame, side).map(pin =>
     ({ ...pin, shown: shown(sweep.passed(pin.turn)), hollow: pin.node === stopped, size: zoom() > 1 ? .8 : 1 })));
   return [
-    band(frame.arcs, sweep, { pale: out, lift: 5 * (calm ? Math.round(out) : out) }),
+    band(frame.arcs, sweep, { pale: out, lift: 5 * (reducedMotion ? Math.round(out) : out) }),
     keys(frame.keys, sweep, { pale: () => out }),
     stopped ? marks('before', () => 1) : [marks('before', () => 1 - during(done, 0, .1)), marks('after', passed => passed * during(done, .1, .15))],
   ];
 }
 
-/** A change between two settings of { points, stopped }. Its shares are counted over many keys. */
-async function countedChange(ask, from, to, start, end) {
+/** Fetches a change between two settings of { points, stopped }, with shares counted from sample keys. */
+async function countedChange(request, from, to, start, end) {
   const [before, after] = [from, to].map(({ points, stopped }) => ({ nodes: without(stopped), points }));
   const [frame, was, is] = await Promise.all([
-    frameOf(ask, { ...before, nodesAfter: after.nodes, pointsAfter: after.points }), ask('count', before), ask('count', after)]);
-  for (const each of frame.nodes) {
-    each.before = { asked: 0, ...each.before, share: (was.owned[each.id] ?? 0) / was.keys };
-    if (each.after) each.after.share = is.owned[each.id] / is.keys;
+    fetchFrame(request, { ...before, nodesAfter: after.nodes, pointsAfter: after.points }), request('count', before), request('count', after)]);
+  for (const item of frame.nodes) {
+    item.before = { asked: 0, ...item.before, share: (was.owned[item.id] ?? 0) / was.keys };
+    if (item.after) item.after.share = is.owned[item.id] / is.keys;
   }
   return { frame, from, to, start, end, counted: is.keys, heirs: new Set(frame.arcs.filter(moves).map(arc => arc.after)).size };
 }
 
-export async function points(ask) {
+export async function points(request) {
   let script = await Promise.all([
-    countedChange(ask, { points: 1 }, { points: 3 }, .08, .2),
-    countedChange(ask, { points: 3 }, { points: 10 }, .32, .42),
-    countedChange(ask, { points: 10 }, { points: 100 }, .48, .6),
-    countedChange(ask, { points: 100 }, { points: 100, stopped: 'C' }, .72, .98),
+    countedChange(request, { points: 1 }, { points: 3 }, .08, .2),
+    countedChange(request, { points: 3 }, { points: 10 }, .32, .42),
+    countedChange(request, { points: 10 }, { points: 100 }, .48, .6),
+    countedChange(request, { points: 100 }, { points: 100, stopped: 'C' }, .72, .98),
   ]);
   let shown, wanted;
-  // The reader's own change replaces the script.
+  // A change by the user replaces the scripted sequence.
   const follow = oneAtATime(async to => {
-    script = [await countedChange(ask, to.stopped ? { points: to.points } : shown, to, 0, 1)];
+    script = [await countedChange(request, to.stopped ? { points: to.points } : shown, to, 0, 1)];
     scene.ms = to.stopped ? 1800 : 700;
     play();
   });
@@ -223,7 +223,7 @@ export async function points(ask) {
   const scene = {
     ms: 11000,
     view(t) {
-      const { frame, from, to, start, end, counted, heirs } = script.findLast(each => each.start <= t) ?? script[0];
+      const { frame, from, to, start, end, counted, heirs } = script.findLast(item => item.start <= t) ?? script[0];
       const part = during(t, start, end), done = eased(part, to.stopped ? .25 : 0, 1);
       const { points, stopped } = shown = done > .5 || to.stopped ? to : { points: from.points };
       if (wanted === to && shown === to) wanted = undefined;
@@ -249,9 +249,9 @@ export async function points(ask) {
   return scene;
 }
 
-export async function weight(ask) {
-  const POINTS = 100, doubled = id => ALL.map(each => each === id ? `${id}=2` : each);
-  const change = async id => ({ chosen: id, frame: await frameOf(ask, { nodesAfter: doubled(id), points: POINTS }) });
+export async function weight(request) {
+  const POINTS = 100, doubled = id => ALL.map(item => item === id ? `${id}=2` : item);
+  const change = async id => ({ chosen: id, frame: await fetchFrame(request, { nodesAfter: doubled(id), points: POINTS }) });
   let { chosen, frame } = await change('E');
   const choose = oneAtATime(async id => {
     ({ chosen, frame } = await change(id));
@@ -277,13 +277,13 @@ export async function weight(ask) {
   };
 }
 
-export async function copies(ask) {
+export async function copies(request) {
   const POINTS = 3, KEY = 'user:991', VERDICTS = { owner: 'owner', copy: 'copy', 'same-node': 'met before' };
   let wanted = 3;
-  const walk = () => ask('walk', { key: KEY, points: POINTS, copies: wanted });
-  let [frame, way] = await Promise.all([frameOf(ask, { points: POINTS }), walk()]);
+  const walk = () => request('walk', { key: KEY, points: POINTS, copies: wanted });
+  let [frame, lookup] = await Promise.all([fetchFrame(request, { points: POINTS }), walk()]);
   const follow = oneAtATime(async () => {
-    way = await walk();
+    lookup = await walk();
     play(.12);
   });
   const choose = number => {
@@ -293,16 +293,16 @@ export async function copies(ask) {
   return {
     ms: 5200,
     view(t) {
-      const taken = during(t, .12, .95) * way.walk.length, pale = during(t, 0, .12);
-      const steps = way.walk.map(({ node, verdict }, i) => ({
-        node: NODES.get(node), verdict, turn: way.turn + ahead(way.turn, way.turns[i]),
+      const taken = during(t, .12, .95) * lookup.walk.length, pale = during(t, 0, .12);
+      const steps = lookup.walk.map(({ node, verdict }, i) => ({
+        node: NODES.get(node), verdict, turn: lookup.turn + clockwiseDistance(lookup.turn, lookup.turns[i]),
         hollow: verdict === 'same-node', shown: during(taken, i + .55, i + .9), size: zoom() > 1 ? 1 : 1.2,
       }));
-      const reached = steps.reduce((turn, step, i) => mix(turn, step.turn, travel(taken, i, i + .65)), way.turn);
+      const reached = steps.reduce((turn, step, i) => lerp(turn, step.turn, travel(taken, i, i + .65)), lookup.turn);
       const met = steps.filter(step => step.shown), held = met.filter(step => !step.hollow).length;
       return {
         title: html`Want copies? <br>Keep walking.`,
-        text: `A node that stops loses its data. So ${KEY} walks on until it has met ${plural(way.owners.length, 'node')}, and each keeps it. A node counts only once.`,
+        text: `A node that stops loses its data. So ${KEY} walks on until it has met ${plural(lookup.owners.length, 'node')}, and each keeps it. A node counts only once.`,
         panel: html`
           ${slider('Copies', [1, 2, 3, 4, 5], wanted, choose)}
           <ol class="steps">${met.map(({ node, hollow, verdict, shown }) => html`
@@ -310,11 +310,11 @@ export async function copies(ask) {
           </ol>`,
         disc: {
           drawing: [band(frame.arcs, STILL, { pale }), keys(frame.keys, STILL, { pale: () => pale }),
-            trail(way.turn, reached, during(t, .02, .1)), pins(steps)],
+            trail(lookup.turn, reached, during(t, .02, .1)), pins(steps)],
           core: core('', held, held === 1 ? 'node keeps it' : 'nodes keep it'),
           caption: `Here each node has ${POINTS} points.`,
         },
-        commands: [command('explain', ALL, POINTS, `-n ${way.owners.length} ${KEY}`)],
+        commands: [command('explain', ALL, POINTS, `-n ${lookup.owners.length} ${KEY}`)],
       };
     },
   };

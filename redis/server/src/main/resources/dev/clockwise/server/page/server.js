@@ -1,14 +1,14 @@
-// The only way to the server. Every fact on the page comes through ask().
-import { quoted } from './parts.js';
+// The HTTP client for the router's page API.
+import { shellQuote } from './parts.js';
 
-const AGAIN = 2000, PATIENCE = 10000, TOKEN = `clockwise token ${new URL('.', location).pathname}`;
+const RETRY_DELAY_MS = 2000, TIMEOUT_MS = 10000, TOKEN_STORAGE_KEY = `clockwise token ${new URL('.', location).pathname}`;
 const notice = document.querySelector('.notice'), dialog = document.querySelector('dialog');
 
 let needsToken = document.documentElement.dataset.token === 'true';
-let token = stored(storage => storage.getItem(TOKEN)), asking;
+let token = withStorage(storage => storage.getItem(TOKEN_STORAGE_KEY)), tokenPrompt;
 
-/** A browser may forbid storage. Then the token lasts until the page is loaded again. */
-function stored(use) {
+/** Accesses session storage. If the browser forbids it, the token lasts only until the page is reloaded. */
+function withStorage(use) {
   try {
     return use(sessionStorage);
   } catch {
@@ -18,23 +18,23 @@ function stored(use) {
 
 export const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
 
-/** The command that asks for a path. */
+/** Returns the curl command for a path. */
 export const curl = (path, options = '') =>
-  `curl -s${options}${needsToken ? ' -H "Authorization: Bearer $TOKEN"' : ''} ${quoted(new URL(path, location.origin + location.pathname).href)}`;
+  `curl -s${options}${needsToken ? ' -H "Authorization: Bearer $TOKEN"' : ''} ${shellQuote(new URL(path, location.origin + location.pathname).href)}`;
 
-function tell(line) {
+function showNotice(line) {
   if (notice.textContent !== line) notice.textContent = line;
 }
 
 function askForToken() {
-  return asking ??= new Promise(resolve => {
+  return tokenPrompt ??= new Promise(resolve => {
     const field = dialog.querySelector('input');
     dialog.querySelector('.hint').textContent = token ? 'The router refused that token. Try again.' : '';
-    dialog.onclose = () => asking && !dialog.open && dialog.showModal();
+    dialog.onclose = () => tokenPrompt && !dialog.open && dialog.showModal();
     dialog.onsubmit = event => {
       event.preventDefault();
-      [token, field.value, asking, needsToken] = [field.value.trim(), '', undefined, true];
-      stored(storage => storage.setItem(TOKEN, token));
+      [token, field.value, tokenPrompt, needsToken] = [field.value.trim(), '', undefined, true];
+      withStorage(storage => storage.setItem(TOKEN_STORAGE_KEY, token));
       dialog.close();
       resolve();
     };
@@ -42,19 +42,19 @@ function askForToken() {
   });
 }
 
-/** Asks until the server answers, and tells the reader meanwhile. Throws only when the signal says that nobody waits. */
-export async function ask(path, query, signal) {
+/** Sends a request, retrying and showing a notice until it succeeds. Throws only if the signal is aborted. */
+export async function request(path, query, signal) {
   for (;;) {
     const parts = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     if (needsToken && !token) await askForToken();
     const sent = token, { status, body } = await send(path === 'run' ? 'POST' : 'GET', `page/${path}?${parts.join('&')}`, signal);
     signal.throwIfAborted();
     if (status === 200) {
-      tell('');
+      showNotice('');
       return body;
     } else if (status !== 401) {
-      tell(body?.error ?? 'The router does not answer, so this picture may be old. Is clockwise up still running?');
-      await pause(AGAIN);
+      showNotice(body?.error ?? 'The router does not answer, so this picture may be old. Is clockwise up still running?');
+      await pause(RETRY_DELAY_MS);
     } else if (sent === token) {
       await askForToken();
     }
@@ -62,14 +62,14 @@ export async function ask(path, query, signal) {
 }
 
 async function send(method, address, signal) {
-  const slow = setTimeout(() => notice.textContent || tell('Waiting for the router…'), AGAIN);
+  const slow = setTimeout(() => notice.textContent || showNotice('Waiting for the router…'), RETRY_DELAY_MS);
   try {
-    const answer = await fetch(address, {
+    const response = await fetch(address, {
       method,
       headers: token ? { Authorization: `Bearer ${token}` } : {},
-      signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE)]),
+      signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
     });
-    return { status: answer.status, body: await answer.json() };
+    return { status: response.status, body: await response.json() };
   } catch {
     return {};
   } finally {
@@ -77,7 +77,10 @@ async function send(method, address, signal) {
   }
 }
 
-/** Runs one task at a time. Of those that come meanwhile it keeps the last, so a dragged slider does not flood the server. */
+/**
+ * Serializes calls to a task and keeps only the latest waiting call, so that a dragged slider does not flood the
+ * server.
+ */
 export function oneAtATime(task) {
   let next, busy;
   return async (...values) => {
@@ -91,5 +94,5 @@ export function oneAtATime(task) {
   };
 }
 
-// A scene that was left ends at its next question. That is no error.
+// Leaving a scene aborts its requests, which is not an error.
 addEventListener('unhandledrejection', event => event.reason?.name === 'AbortError' && event.preventDefault());

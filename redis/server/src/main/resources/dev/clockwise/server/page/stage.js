@@ -1,29 +1,29 @@
-// The stage that the lesson (lesson.js) and a plan (plan.js) share: words on the left, the ring on the right, time below.
+// The layout that lesson.js and plan.js share: text on the left, the ring on the right, and the timeline below.
 //
-// A scene is { ms, view(t, pointer), pick(pointer) }. Its view is the whole picture at the time t:
-//   { title, text, panel or twin, disc, commands, tip }. A disc and its twin are { drawing, core, caption }.
-// A pointer is { turn, radius } on a disc. The stage draws the view anew for each frame, and lit-html changes what differs.
+// A scene is { ms, view(t, pointer), pick(pointer) }. `view` returns the frame at time t:
+// { title, text, panel or twin, disc, commands, tip }. `disc` is the ring and `twin` an optional second ring; each is
+// { drawing, core, caption }, where `core` is the center label. A pointer is { turn, radius } on a ring.
 import { html, noChange, nothing, render } from './lit-html.js';
 import { Clock, clamp } from './motion.js';
-import { BOX, ahead } from './ring.js';
+import { BOX, clockwiseDistance } from './ring.js';
 
-const REST = 900;
+const START_DELAY_MS = 900;
 const ICONS = {
   Pause: 'M3 2h4v14H3zM11 2h4v14h-4z',
   Play: 'M4 1.5v15l12-7.5z',
   Replay: 'M9 3V0L4 4.5 9 9V6a4.5 4.5 0 1 1-4.5 4.5H1.5A7.5 7.5 0 1 0 9 3z',
 };
 
-/** With ?t=0.5 in the address, each scene opens stopped at that time. */
-const frozen = parseFloat(new URLSearchParams(location.search).get('t'));
+/** With ?t=0.5 in the URL, each scene opens paused at that time. */
+const initialTime = parseFloat(new URLSearchParams(location.search).get('t'));
 const clock = new Clock(draw);
-let scene, around, pointer, drawnPanel;
+let scene, navigation, pointer, drawnPanel;
 
-/** Shows a scene and plays it once. Around it are { id, links: [{ id, name }], action: { name, run } }. */
-export function show(next, nextAround) {
-  [scene, around, pointer] = [next, nextAround, undefined];
-  if (Number.isNaN(frozen)) clock.play(scene.ms, 0, REST);
-  else clock.stopAt(frozen);
+/** Shows a scene and plays it once. The navigation is { id, links: [{ id, name }], action: { name, run } }. */
+export function show(next, nextNavigation) {
+  [scene, navigation, pointer] = [next, nextNavigation, undefined];
+  if (Number.isNaN(initialTime)) clock.play(scene.ms, 0, START_DELAY_MS);
+  else clock.stopAt(initialTime);
 }
 
 export const play = (from = 0) => clock.play(scene.ms, from);
@@ -34,7 +34,7 @@ export function draw() {
   if (!scene) return;
   const { title, text, panel, twin, disc, commands = [], tip } = scene.view(clock.t, pointer);
   render(html`
-    <main data-scene=${around.id} data-done=${clock.t === 1}>
+    <main data-scene=${navigation.id} data-done=${clock.t === 1}>
       <p class="brand">
         <svg viewBox="-12 -12 24 24" aria-hidden="true"><circle r="9" /><path class="c4" d="M0-9A9 9 0 0 1 9 0" /></svg>Clockwise
       </p>
@@ -51,8 +51,8 @@ export function draw() {
       <p class="spoken" aria-live="polite">${clock.t === 1 && !scene.live ? [twin?.core, ' ', disc.core] : nothing}</p>
       ${tip ? html`<p class="tip" .style=${`--x:${pointer.x}px;--y:${pointer.y}px`}>${tip}</p>` : nothing}
     </main>
-    ${time()}`, document.getElementById('page'));
-  drawnPanel = panel; // a scene with many rows gives the same panel again
+    ${timeline()}`, document.getElementById('page'));
+  drawnPanel = panel; // skips rendering if a scene returns the same panel again
 }
 
 const figure = ({ drawing, core, caption }) => html`
@@ -67,7 +67,7 @@ const figure = ({ drawing, core, caption }) => html`
 function pointerOf({ currentTarget, clientX: x, clientY: y }) {
   const box = currentTarget.getBoundingClientRect();
   const right = x - box.x - box.width / 2, down = y - box.y - box.height / 2;
-  return { x, y, turn: ahead(0, Math.atan2(right, -down) / 2 / Math.PI), radius: Math.hypot(right, down) * BOX / Math.min(box.width, box.height) };
+  return { x, y, turn: clockwiseDistance(0, Math.atan2(right, -down) / 2 / Math.PI), radius: Math.hypot(right, down) * BOX / Math.min(box.width, box.height) };
 }
 
 const pick = event => scene.pick?.(pointerOf(event));
@@ -77,9 +77,9 @@ function point(event) {
   if (!clock.running) draw();
 }
 
-/** One bar is the progress, the scrubber and the table of contents. */
-function time() {
-  const { id, links, action } = around, now = links.findIndex(link => link.id === id);
+/** Renders the timeline, which serves as progress bar, scrubber and scene list. */
+function timeline() {
+  const { id, links, action } = navigation, now = links.findIndex(link => link.id === id);
   const button = clock.running ? 'Pause' : clock.t < 1 ? 'Play' : 'Replay';
   return html`
     <nav class="time" aria-label="Scenes">
@@ -98,8 +98,8 @@ function time() {
 }
 
 function act(event) {
-  if (event.detail) event.currentTarget.blur(); // after a click by mouse, Space plays and stops again
-  around.action.run();
+  if (event.detail) event.currentTarget.blur(); // after a mouse click, Space should toggle playback again
+  navigation.action.run();
 }
 
 const stay = event => event.preventDefault();
@@ -111,9 +111,9 @@ function scrub({ type, currentTarget: bar, pointerId, clientX }) {
   stop((clientX - box.x) / box.width);
 }
 
-/** Goes to the scene before (-1) or after (1). It counts from the address, because that scene may still be loading. */
+/** Goes to the previous (-1) or next (1) scene, relative to the URL because the current scene may still be loading. */
 export function step(direction) {
-  const { links } = around, now = Math.max(0, links.findIndex(link => `#${link.id}` === location.hash));
+  const { links } = navigation, now = Math.max(0, links.findIndex(link => `#${link.id}` === location.hash));
   location.hash = links.at((now + direction) % links.length).id;
 }
 
