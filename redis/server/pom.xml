@@ -156,8 +156,8 @@
                 <bundledSignature>jdk-system-out</bundledSignature>
               </bundledSignatures>
               <excludes combine.children="append">
-                <!-- Only the supported module jdk.management tells the limit of open files. -->
-                <exclude>dev/clockwise/server/OpenFiles.class</exclude>
+                <!-- Only the supported module jdk.management reports the open file limit. -->
+                <exclude>dev/clockwise/server/OpenFileLimits.class</exclude>
               </excludes>
             </configuration>
           </plugin>

@@ -1,5 +1,5 @@
 /** Topologies, placements, movement and balance. No I/O and no threads. */
-@SuppressWarnings({"module"}) // later modules are not built yet
+@SuppressWarnings({"module"}) // the qualified export names a module that is compiled later
 module dev.clockwise.core {
     requires com.dynatrace.hash4j;
     requires static transitive org.jspecify;

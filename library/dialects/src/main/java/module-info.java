@@ -1,4 +1,4 @@
-/** The placement rules of other systems, and why two of them disagree. */
+/** Reproduces other systems' key placement rules (dialects) and diagnoses why two placements disagree. */
 module dev.clockwise.dialects {
     requires transitive dev.clockwise.core;
     requires com.dynatrace.hash4j;

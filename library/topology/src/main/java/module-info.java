@@ -1,5 +1,5 @@
 /** The topology document and its stores. The ZooKeeper client stays on the class path, because its jars share packages. */
-@SuppressWarnings({"module"}) // later modules are not built yet
+@SuppressWarnings({"module"}) // the qualified export names modules that are compiled later
 module dev.clockwise.topology {
     requires transitive dev.clockwise.core;
     requires dev.clockwise.dialects;

@@ -1,5 +1,5 @@
-/** The Redis protocol. Of this module, only {@code Value} is offered to programs. */
-@SuppressWarnings({"module"}) // later modules are not built yet
+/** The Redis protocol (RESP). In this module, only {@code Value} is public API. */
+@SuppressWarnings({"module"}) // the qualified exports name a module that is compiled later
 module dev.clockwise.wire {
     requires transitive io.netty.buffer;
     requires io.netty.common;

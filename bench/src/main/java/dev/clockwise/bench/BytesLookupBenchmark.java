@@ -10,10 +10,10 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** The owner of 16 bytes. */
+/** Measures the owner lookup for 16-byte keys. */
 public class BytesLookupBenchmark extends LookupState {
 
-    /** Who is asked: all that have such a lookup. */
+    /** The implementations that support byte array keys. */
     @Param({
         "RING",
         "SLOTS",
@@ -28,20 +28,20 @@ public class BytesLookupBenchmark extends LookupState {
     })
     public Contenders contender = Contenders.RING;
 
-    @SuppressWarnings("NullAway.Init") // by setUp
+    @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Contender placement;
 
     private final byte[][] keys = Arrays.stream(Keys.texts(KEYS))
             .map(text -> text.getBytes(StandardCharsets.UTF_8))
             .toArray(byte[][]::new);
 
-    /** Builds what is asked. */
+    /** Builds the implementation under test. */
     @Setup
     public void setUp() {
         placement = contender.of(nodes);
     }
 
-    /** Of 16 bytes. */
+    /** Looks up every key once. */
     @Benchmark
     @OperationsPerInvocation(KEYS)
     public void owner(Blackhole owners) {

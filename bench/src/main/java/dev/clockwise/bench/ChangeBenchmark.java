@@ -18,13 +18,13 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What a change costs: building, exact movement and balance of rings of 160 points a node. */
+/** Measures building a ring and computing its exact movement and balance, with 160 points per node. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 public class ChangeBenchmark {
 
-    /** How many nodes, of 160 points each. */
+    /** The number of nodes. */
     @Param({"100", "1000"})
     public int nodes;
 
@@ -33,10 +33,10 @@ public class ChangeBenchmark {
     private Placement grown = before;
     private Placement other = before;
 
-    /** Builds three rings: one, the same with a node more, and one of other points. */
+    /** Builds a base ring, a ring with one more node, and a ring with one more point per node. */
     @Setup
     public void setUp() {
-        topology = Topology.of(RingRule.NATIVE, Nodes.numbered(nodes));
+        topology = Topology.of(RingRule.NATIVE, BenchmarkNodes.numbered(nodes));
         before = Placement.of(topology);
         grown = before.plus(Node.of("joiner"));
         other = Placement.of(topology.withRule(RingRule.ofPoints(161)));
@@ -53,9 +53,9 @@ public class ChangeBenchmark {
     }
 
     /**
-     * Exact movement where one node joins, with flows and arcs.
+     * Computes the exact movement, including flows and arcs, when one node is added.
      *
-     * @return the share that moves
+     * @return the share of keys moved
      */
     @Benchmark
     public Share movementOfJoin() {
@@ -63,9 +63,9 @@ public class ChangeBenchmark {
     }
 
     /**
-     * Exact movement where most positions change owner.
+     * Computes the exact movement when the number of points per node changes.
      *
-     * @return the share that moves
+     * @return the share of keys moved
      */
     @Benchmark
     public Share movementOfRule() {
@@ -73,9 +73,9 @@ public class ChangeBenchmark {
     }
 
     /**
-     * Exact movement of three copies where one node joins.
+     * Computes the exact replica movement for three copies when one node is added.
      *
-     * @return the copies
+     * @return the replica movement
      */
     @Benchmark
     public CopyMovement copiesOfJoin() {
@@ -83,7 +83,7 @@ public class ChangeBenchmark {
     }
 
     /**
-     * Exact shares.
+     * Computes the exact node shares.
      *
      * @return the balance
      */

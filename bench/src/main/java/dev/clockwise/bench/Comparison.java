@@ -1,7 +1,7 @@
 package dev.clockwise.bench;
 
-import dev.clockwise.bench.Measures.Effort;
-import dev.clockwise.bench.Measures.Measure;
+import dev.clockwise.bench.BenchmarkResults.Result;
+import dev.clockwise.bench.BenchmarkResults.RunSettings;
 import dev.clockwise.bench.contender.Contenders;
 import dev.clockwise.bench.structure.Structures;
 import java.io.IOException;
@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.openjdk.jmh.runner.RunnerException;
 
 /**
- * Prints Clockwise and its peers in one table: {@code bench/run}; {@code bench/run --full} for all sizes and
- * structures, {@code bench/run --smoke} for figures that mean nothing, to see that all works.
+ * Benchmarks Clockwise against other libraries and prints one table. Run it with {@code bench/run}. Add {@code --full}
+ * for all sizes and data structures, or {@code --smoke} to check only that the benchmarks work.
  */
 public final class Comparison {
 
@@ -27,94 +27,96 @@ public final class Comparison {
     private static final String TEXT = "TextLookupBenchmark.owner";
     private static final String BYTES = "BytesLookupBenchmark.owner";
     private static final String HASH = "HashLookupBenchmark.owner";
-    private static final String HASH_IN_TURN = "HashLookupBenchmark.ownerInTurn";
-    private static final String INTO_OF_HASH = "ListBenchmark.intoOfHash";
-    private static final String INTO_OF_TEXT = "ListBenchmark.intoOfText";
-    private static final String LIST_OF_TEXT = "ListBenchmark.listOfText";
+    private static final String HASH_LATENCY = "HashLookupBenchmark.ownerInTurn";
+    private static final String ARRAY_BY_HASH = "ListBenchmark.intoOfHash";
+    private static final String ARRAY_BY_TEXT = "ListBenchmark.intoOfText";
+    private static final String LIST_BY_TEXT = "ListBenchmark.listOfText";
     private static final String BUILD = "MembershipBenchmark.build";
     private static final String JOIN = "MembershipBenchmark.join";
     private static final String LEAVE = "MembershipBenchmark.leave";
     private static final String STRUCTURE = "StructureBenchmark.owner";
-    private static final String STRUCTURE_IN_TURN = "StructureBenchmark.ownerInTurn";
+    private static final String STRUCTURE_LATENCY = "StructureBenchmark.ownerInTurn";
 
-    private static final int MICROS = 1000;
-    private static final int MILLIS = 1_000_000;
+    private static final int NANOS_PER_MICRO = 1000;
+    private static final int NANOS_PER_MILLI = 1_000_000;
 
     private static final String NONE = "–";
 
-    private final Depth depth;
-    private final Measures measures;
+    private final Profile profile;
+    private final BenchmarkResults results;
 
-    /** How much is run and printed. */
-    @SuppressWarnings("ImmutableEnumChecker") // records and lists that are not changed
-    private enum Depth {
-        SMOKE(List.of(100), List.of(1600), new Effort(1, 1, 1, 20), new Effort(1, 1, 1, 20), 100_000),
-        SHORT(List.of(1000), List.of(), new Effort(1, 8, 14, 50), new Effort(1, 25, 8, 100), 1_000_000),
-        FULL(ALL_NODES, ALL_POINTS, new Effort(3, 20, 30, 100), new Effort(2, 15, 15, 100), 4_000_000);
+    /** The sizes and iteration counts of a run. */
+    @SuppressWarnings("ImmutableEnumChecker") // the fields are immutable records and lists
+    private enum Profile {
+        SMOKE(List.of(100), List.of(1600), new RunSettings(1, 1, 1, 20), new RunSettings(1, 1, 1, 20), 100_000),
+        SHORT(List.of(1000), List.of(), new RunSettings(1, 8, 14, 50), new RunSettings(1, 25, 8, 100), 1_000_000),
+        FULL(ALL_NODES, ALL_POINTS, new RunSettings(3, 20, 30, 100), new RunSettings(2, 15, 15, 100), 4_000_000);
 
         private final List<Integer> nodes;
         private final List<Integer> points;
-        private final Effort lookups;
-        private final Effort changes;
-        private final int mostKeys;
+        private final RunSettings lookups;
+        private final RunSettings changes;
+        private final int maxKeys;
 
-        Depth(List<Integer> nodes, List<Integer> points, Effort lookups, Effort changes, int mostKeys) {
+        Profile(List<Integer> nodes, List<Integer> points, RunSettings lookups, RunSettings changes, int maxKeys) {
             this.nodes = nodes;
             this.points = points;
             this.lookups = lookups;
             this.changes = changes;
-            this.mostKeys = mostKeys;
+            this.maxKeys = maxKeys;
         }
     }
 
-    private Comparison(Depth depth, Measures measures) {
-        this.depth = depth;
-        this.measures = measures;
+    private Comparison(Profile profile, BenchmarkResults results) {
+        this.profile = profile;
+        this.results = results;
     }
 
-    /** Runs and prints; what JMH says goes to the file that is named first. */
+    /**
+     * Runs the benchmarks. The first argument is the file for JMH's log, and the optional second one is the profile.
+     */
     public static void main(String[] arguments) throws IOException, RunnerException {
-        Depth depth = arguments.length < 2
-                ? Depth.SHORT
-                : Depth.valueOf(arguments[1].replace("--", "").toUpperCase(Locale.ROOT));
+        Profile profile = arguments.length < 2
+                ? Profile.SHORT
+                : Profile.valueOf(arguments[1].replace("--", "").toUpperCase(Locale.ROOT));
         Path file = Path.of(arguments[0]);
         try (PrintStream log = new PrintStream(Files.newOutputStream(file), true, StandardCharsets.UTF_8)) {
-            new Comparison(depth, new Measures(log)).run();
+            new Comparison(profile, new BenchmarkResults(log)).run();
         }
     }
 
     private void run() throws RunnerException {
         run(
-                depth.lookups,
+                profile.lookups,
                 "nodes",
-                depth.nodes,
+                profile.nodes,
                 TEXT,
                 BYTES,
                 HASH,
-                HASH_IN_TURN,
-                INTO_OF_HASH,
-                INTO_OF_TEXT,
-                LIST_OF_TEXT);
-        run(depth.changes, "nodes", depth.nodes, BUILD, JOIN, LEAVE);
-        depth.nodes.forEach(this::print);
-        if (!depth.points.isEmpty()) {
-            run(depth.lookups, "points", depth.points, STRUCTURE, STRUCTURE_IN_TURN);
+                HASH_LATENCY,
+                ARRAY_BY_HASH,
+                ARRAY_BY_TEXT,
+                LIST_BY_TEXT);
+        run(profile.changes, "nodes", profile.nodes, BUILD, JOIN, LEAVE);
+        profile.nodes.forEach(this::print);
+        if (!profile.points.isEmpty()) {
+            run(profile.lookups, "points", profile.points, STRUCTURE, STRUCTURE_LATENCY);
             printStructures();
         }
     }
 
-    private void run(Effort effort, String parameter, List<Integer> values, String... benchmarks)
+    private void run(RunSettings effort, String parameter, List<Integer> values, String... benchmarks)
             throws RunnerException {
         for (String benchmark : benchmarks) {
             System.err.println(benchmark);
-            measures.run("\\." + benchmark.replace(".", "\\.") + "$", effort, parameter, values);
+            results.run("\\." + benchmark.replace(".", "\\.") + "$", effort, parameter, values);
         }
     }
 
     private void print(int nodes) {
         System.err.println("keys, movement and memory of " + nodes + " nodes");
-        String[] keys = Keys.texts((int) Math.min(depth.mostKeys, 4000L * nodes));
-        Table table = new Table(List.of(
+        String[] keys = Keys.texts((int) Math.min(profile.maxKeys, 4000L * nodes));
+        MarkdownTable table = new MarkdownTable(List.of(
                 String.format(Locale.ROOT, "%,d nodes", nodes),
                 "String, ns",
                 "byte[], ns",
@@ -136,34 +138,34 @@ public final class Comparison {
         for (Contenders contender : Contenders.values()) {
             List<String> cells = new ArrayList<>();
             cells.add(contender.title());
-            for (String benchmark : List.of(TEXT, BYTES, HASH, HASH_IN_TURN)) {
+            for (String benchmark : List.of(TEXT, BYTES, HASH, HASH_LATENCY)) {
                 cells.add(cell(benchmark, 1, contender, nodes));
             }
-            cells.add(measures.of(TEXT, contender, nodes)
-                    .map(measure -> String.format(Locale.ROOT, "%.0f", measure.bytes()))
+            cells.add(results.find(TEXT, contender, nodes)
+                    .map(result -> String.format(Locale.ROOT, "%.0f", result.bytes()))
                     .orElse(NONE));
             addLists(cells, contender, false, nodes);
-            cells.add(cell(BUILD, MILLIS, contender, nodes));
-            cells.add(cell(JOIN, MICROS, contender, nodes));
-            cells.add(cell(LEAVE, MICROS, contender, nodes));
+            cells.add(cell(BUILD, NANOS_PER_MILLI, contender, nodes));
+            cells.add(cell(JOIN, NANOS_PER_MICRO, contender, nodes));
+            cells.add(cell(LEAVE, NANOS_PER_MICRO, contender, nodes));
             addQuality(cells, Quality.of(contender, nodes, keys));
             table.add(cells);
-            if (measures.of(LIST_OF_TEXT, contender, true, nodes).isPresent()) {
-                table.add(listsKept(contender, nodes));
+            if (results.find(LIST_BY_TEXT, contender, true, nodes).isPresent()) {
+                table.add(precomputedListsRow(contender, nodes));
             }
         }
         System.out.println();
         System.out.print(table);
         System.out.printf(
                 Locale.ROOT,
-                "%nIn brackets: how many times the time of Clockwise's ring, and of its slots. max/mean is counted"
-                        + "%nover %,d keys: perfectly even nodes would show %.2f.%n",
+                "%nIn parentheses: time relative to Clockwise's ring and to Clockwise's slots. max/mean"
+                        + " is counted%nover %,d keys: perfectly even nodes would show %.2f.%n",
                 keys.length,
                 Quality.maxOverMeanByChance(nodes, keys.length));
     }
 
-    /** A row of lists alone, of a placement that keeps them. */
-    private List<String> listsKept(Contenders contender, int nodes) {
+    /** Returns a row with only the preference list timings, for a placement with precomputed lists. */
+    private List<String> precomputedListsRow(Contenders contender, int nodes) {
         List<String> cells = new ArrayList<>();
         cells.add(contender.title() + ", lists kept");
         cells.addAll(List.of("", "", "", "", ""));
@@ -172,67 +174,69 @@ public final class Comparison {
         return cells;
     }
 
-    private void addLists(List<String> cells, Contenders contender, boolean kept, int nodes) {
-        for (String benchmark : List.of(INTO_OF_HASH, INTO_OF_TEXT, LIST_OF_TEXT)) {
-            cells.add(measures.of(benchmark, contender, kept, nodes)
-                    .map(measure -> Measures.shown(measure.nanos()) + (measure.bytes() < 1 ? "" : allocated(measure)))
+    private void addLists(List<String> cells, Contenders contender, boolean precomputed, int nodes) {
+        for (String benchmark : List.of(ARRAY_BY_HASH, ARRAY_BY_TEXT, LIST_BY_TEXT)) {
+            cells.add(results.find(benchmark, contender, precomputed, nodes)
+                    .map(result ->
+                            BenchmarkResults.format(result.nanos()) + (result.bytes() < 1 ? "" : allocated(result)))
                     .orElse(NONE));
         }
     }
 
-    private static String allocated(Measure measure) {
-        return String.format(Locale.ROOT, ", %.0f B", measure.bytes());
+    private static String allocated(Result result) {
+        return String.format(Locale.ROOT, ", %.0f B", result.bytes());
     }
 
     private String cell(String benchmark, int unit, Contenders contender, int nodes) {
-        return measures.of(benchmark, contender, nodes)
-                .map(measure -> Measures.shown(measure.nanos() / unit) + " ("
-                        + times(measure, measures.of(benchmark, Contenders.RING, nodes)) + "; "
-                        + times(measure, measures.of(benchmark, Contenders.SLOTS, nodes)) + ")")
+        return results.find(benchmark, contender, nodes)
+                .map(result -> BenchmarkResults.format(result.nanos() / unit) + " ("
+                        + ratio(result, results.find(benchmark, Contenders.RING, nodes)) + "; "
+                        + ratio(result, results.find(benchmark, Contenders.SLOTS, nodes)) + ")")
                 .orElse(NONE);
     }
 
-    private static String times(Measure measure, Optional<Measure> other) {
-        return other.map(than -> Measures.shown(measure.nanos() / than.nanos())).orElse(NONE);
+    private static String ratio(Result result, Optional<Result> other) {
+        return other.map(baseline -> BenchmarkResults.format(result.nanos() / baseline.nanos()))
+                .orElse(NONE);
     }
 
     private static void addQuality(List<String> cells, Quality quality) {
-        cells.add(quality.points() == 0 ? NONE : Measures.shown((double) quality.bytes() / quality.points()));
-        cells.add(Measures.shown(quality.bytes() / 1024.0));
+        cells.add(quality.points() == 0 ? NONE : BenchmarkResults.format((double) quality.bytes() / quality.points()));
+        cells.add(BenchmarkResults.format(quality.bytes() / 1024.0));
         cells.add(String.format(Locale.ROOT, "%.3f", quality.maxOverMean()));
         cells.add(
                 quality.exactMaxOverMean().isPresent()
                         ? String.format(
                                 Locale.ROOT, "%.3f", quality.exactMaxOverMean().getAsDouble())
                         : NONE);
-        cells.add(String.format(Locale.ROOT, "%.2f", quality.movedOverLeast()));
+        cells.add(String.format(Locale.ROOT, "%.2f", quality.movedOverIdeal()));
         cells.add(String.format(Locale.ROOT, "%.3f %%", 100 * quality.needless()));
     }
 
     private void printStructures() {
         List<String> headings = new ArrayList<>();
         headings.add("points");
-        depth.points.forEach(points -> headings.add(String.format(Locale.ROOT, "%,d, ns", points)));
-        Table table = new Table(headings);
+        profile.points.forEach(points -> headings.add(String.format(Locale.ROOT, "%,d, ns", points)));
+        MarkdownTable table = new MarkdownTable(headings);
         for (Structures structure : Structures.values()) {
             List<String> cells = new ArrayList<>();
             cells.add(structure.title());
-            for (int points : depth.points) {
+            for (int points : profile.points) {
                 cells.add(structureCell(STRUCTURE, points, structure) + " / "
-                        + structureCell(STRUCTURE_IN_TURN, points, structure));
+                        + structureCell(STRUCTURE_LATENCY, points, structure));
             }
             table.add(cells);
         }
         System.out.println();
         System.out.print(table);
         System.out.println();
-        System.out.println("Lookups that do not wait for each other / lookups in turn.");
+        System.out.println("Independent lookups (throughput) / dependent lookups (latency).");
     }
 
     private String structureCell(String benchmark, int points, Structures structure) {
-        return measures.of(benchmark, points, structure)
-                .map(measure -> Measures.shown(measure.nanos()) + " ("
-                        + times(measure, measures.of(benchmark, points, Structures.CLOCKWISE)) + ")")
+        return results.find(benchmark, points, structure)
+                .map(result -> BenchmarkResults.format(result.nanos()) + " ("
+                        + ratio(result, results.find(benchmark, points, Structures.CLOCKWISE)) + ")")
                 .orElse(NONE);
     }
 }

@@ -16,13 +16,13 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * Prints how even each placement is and what a join and a leave move, over seeds: {@code bench/run evenness [SEEDS]
- * [NODES…]}.
+ * Prints the balance of each placement and the keys moved by adding and removing a node:
+ * {@code bench/run evenness [SEEDS] [NODES…]}.
  *
- * <p>A seed gives the nodes their ids. A row holds the mean, the 95th percentile and the worst of the greatest share
- * over the mean share; the least; and what a join and the leave of a node in the middle move over the ideal, with the
- * part that moves between others. Planned placements grow from none, node by node and from a hundred on by tens, so
- * that their history counts. Shares of placements that know only their odds are counted over keys.
+ * <p>Each seed generates different node ids. Each cell shows the mean, 95th percentile and worst value over all seeds.
+ * Movement is relative to the ideal; "needless" is the share moved between unchanged nodes. Placements with a planner
+ * depend on their history, so they are grown incrementally from zero nodes. Shares that cannot be computed exactly are
+ * counted on sample keys.
  */
 public final class Evenness {
 
@@ -43,8 +43,8 @@ public final class Evenness {
 
     private final PlacementRule rule;
     private final int nodes;
-    private final Series most = new Series();
-    private final Series least = new Series();
+    private final Series maxOverMean = new Series();
+    private final Series minOverMean = new Series();
     private final Series join = new Series();
     private final Series leave = new Series();
     private final Series needless = new Series();
@@ -91,13 +91,13 @@ public final class Evenness {
         }
         Placement placement = Placement.of(topology);
         Balance balance = balance(placement, seed);
-        most.add(balance.maxOverMean().toDouble());
-        least.add(balance.minOverMean().toDouble());
-        change(placement, topology.plus(node(seed, nodes)), join);
-        change(placement, topology.minus(node(seed, nodes / 2).id()), leave);
+        maxOverMean.add(balance.maxOverMean().toDouble());
+        minOverMean.add(balance.minOverMean().toDouble());
+        measureChange(placement, topology.plus(node(seed, nodes)), join);
+        measureChange(placement, topology.minus(node(seed, nodes / 2).id()), leave);
     }
 
-    /** One node more, or ten where there are a hundred. */
+    /** Adds one node, or ten once there are 100. */
     private Topology grown(Topology topology, int seed) {
         int size = topology.nodes().size();
         Topology grown = topology;
@@ -111,24 +111,24 @@ public final class Evenness {
         return Node.of("s" + seed + "-n" + i);
     }
 
-    /** The topology with its map, where the rule needs one. */
-    private static Topology planned(Topology before, Topology wanted) {
+    /** Assigns points or slots if the rule has a planner. */
+    private static Topology planned(Topology before, Topology target) {
         return Planner.of(before.rule())
-                .map(planner -> planner.plan(before, wanted))
-                .orElse(wanted);
+                .map(planner -> planner.plan(before, target))
+                .orElse(target);
     }
 
-    private void change(Placement before, Topology wanted, Series series) {
-        Placement after = before.changedTo(planned(before.topology(), wanted));
+    private void measureChange(Placement before, Topology target, Series series) {
+        Placement after = before.changedTo(planned(before.topology(), target));
         Movement movement = Movement.of(before, after);
         series.add(movement.moved().toDouble() / movement.ideal().toDouble());
         needless.add(movement.needless().toDouble());
     }
 
     private static Balance balance(Placement placement, int seed) {
-        Balance known = Balance.of(placement);
-        if (known.method() == Method.EXACT) {
-            return known;
+        Balance computed = Balance.of(placement);
+        if (computed.method() == Method.EXACT) {
+            return computed;
         }
         KeyBalance counting = Balance.counting(placement);
         SplittableRandom random = new SplittableRandom(seed);
@@ -145,10 +145,10 @@ public final class Evenness {
                 Locale.ROOT,
                 "%-52s %-25s %-25s %-25s %-25s %.2f %%%n",
                 placement,
-                most.highest(),
-                least.lowest(),
-                join.highest(),
-                leave.highest(),
+                maxOverMean.summarizeHigh(),
+                minOverMean.summarizeLow(),
+                join.summarizeHigh(),
+                leave.summarizeHigh(),
                 100 * needless.mean());
     }
 }

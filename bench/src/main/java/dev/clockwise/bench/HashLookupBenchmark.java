@@ -8,10 +8,10 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** The owner of a ready hash. */
+/** Measures the owner lookup for a precomputed hash. */
 public class HashLookupBenchmark extends LookupState {
 
-    /** Who is asked: all that have such a lookup. */
+    /** The implementations that support lookup by hash. */
     @Param({
         "RING",
         "SLOTS",
@@ -27,33 +27,33 @@ public class HashLookupBenchmark extends LookupState {
     })
     public Contenders contender = Contenders.RING;
 
-    @SuppressWarnings("NullAway.Init") // by setUp
+    @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Contender placement;
 
     private final HashSequence hashes = new HashSequence();
 
-    /** Builds what is asked. */
+    /** Builds the implementation under test. */
     @Setup
     public void setUp() {
         placement = contender.of(nodes);
     }
 
-    /** Lookups that do not wait for each other. */
+    /** Measures throughput with independent lookups. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
     public void owner(Blackhole owners) {
-        for (long hash : hashes.ready()) {
+        for (long hash : hashes.precomputed()) {
             owners.consume(placement.ownerOfHash(hash));
         }
     }
 
-    /** Lookups of which each depends on the owner before. */
+    /** Measures latency: each lookup depends on the result of the previous one. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
     public void ownerInTurn(Blackhole owners) {
         for (int i = 0; i < HashSequence.COUNT; i++) {
-            Object owner = placement.ownerOfHash(hashes.inTurn());
-            hashes.turn(owner);
+            Object owner = placement.ownerOfHash(hashes.nextDependent());
+            hashes.advance(owner);
             owners.consume(owner);
         }
     }

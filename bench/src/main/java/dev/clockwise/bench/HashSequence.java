@@ -2,30 +2,31 @@ package dev.clockwise.bench;
 
 import java.util.SplittableRandom;
 
-/** Hashes to look up, ready beforehand or each made from the owner before. Not thread-safe. */
+/** Supplies hashes for lookup benchmarks, either precomputed or derived from the previous result. Not thread-safe. */
 final class HashSequence {
 
-    /** How many are ready. */
+    /** The number of precomputed hashes. */
     static final int COUNT = 1 << 16;
 
-    /** An odd number whose bits are spread. */
-    private static final long SPREAD = 0x9e3779b97f4a7c15L;
+    private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-    private final long[] ready = new SplittableRandom(1).longs(COUNT).toArray();
+    private final long[] precomputed = new SplittableRandom(1).longs(COUNT).toArray();
     private long state;
 
-    /** Hashes that do not depend on any owner. */
-    long[] ready() {
-        return ready;
+    /** Returns hashes that are independent of the lookup results. */
+    long[] precomputed() {
+        return precomputed;
     }
 
-    /** A hash that is not known before the owner that was last {@linkplain #turn notified of}. */
-    long inTurn() {
+    /**
+     * Returns a hash that depends on the owner last passed to {@link #advance}, so that the CPU cannot overlap lookups.
+     */
+    long nextDependent() {
         return state ^ (state >>> 32);
     }
 
-    /** Makes the next hash in turn depend on an owner: on its header, which whoever uses an owner has to read. */
-    void turn(Object owner) {
-        state = (state + System.identityHashCode(owner)) * SPREAD + 1;
+    /** Mixes an owner into the state. This reads the owner's object header, as any real caller would. */
+    void advance(Object owner) {
+        state = (state + System.identityHashCode(owner)) * GOLDEN_RATIO + 1;
     }
 }

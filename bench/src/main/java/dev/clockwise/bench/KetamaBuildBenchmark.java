@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Building the ketama ring of libmemcached, beside the digests alone that its points are cut from. */
+/** Measures building libmemcached's ketama ring, compared with only computing the MD5 digests for its points. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -26,14 +26,14 @@ public class KetamaBuildBenchmark {
 
     private static final int LABELS = 40;
 
-    /** How many servers the ring has. */
+    /** The number of servers. */
     @Param({"1000"})
     public int nodes;
 
     private Topology topology = Topology.of();
     private byte[][] labels = new byte[0][];
 
-    /** Names the servers and spells their labels. */
+    /** Creates the topology and the strings that are hashed for its points. */
     @Setup
     public void prepare() {
         List<String> servers = IntStream.range(0, nodes)
@@ -48,13 +48,13 @@ public class KetamaBuildBenchmark {
                 .toArray(byte[][]::new);
     }
 
-    /** The ring. */
+    /** Builds the ring. */
     @Benchmark
     public Placement ring() {
         return Placement.of(topology);
     }
 
-    /** As many MD5 digests as its points are cut from. */
+    /** Computes the same MD5 digests without building a ring. */
     @Benchmark
     public int digestsAlone() {
         int sum = 0;

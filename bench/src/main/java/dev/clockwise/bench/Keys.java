@@ -3,12 +3,12 @@ package dev.clockwise.bench;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
-/** Random keys. */
+/** Generates reproducible random keys. */
 final class Keys {
 
     private Keys() {}
 
-    /** So many keys of 16 characters each. */
+    /** Returns {@code count} keys of 16 characters each. */
     static String[] texts(int count) {
         SplittableRandom random = new SplittableRandom(1);
         String[] keys = new String[count];

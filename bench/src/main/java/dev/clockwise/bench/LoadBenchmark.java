@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Acquire and release from a ready position, beside the plain owner lookup under it. Run with {@code -prof gc}: where
- * the owner has room nothing is allocated.
+ * Measures acquire and release with bounded loads, compared with a plain owner lookup. Run with {@code -prof gc} to
+ * verify that nothing is allocated while the owner has capacity.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -28,81 +28,81 @@ public class LoadBenchmark {
 
     private static final int KEYS = 1 << 14;
 
-    /** How many acquisitions a node holds on average all the while. */
-    private static final int MEAN = 64;
+    /** The average number of outstanding acquisitions per node. */
+    private static final int MEAN_LOAD = 64;
 
-    /** How many nodes. */
+    /** The number of nodes. */
     @Param({"10", "100", "1000"})
     public int nodes;
 
-    /** What is bounded: a ring of 160 points a node, or modulo, whose lookup is next to nothing. */
+    /** The underlying placement: a ring with 160 points per node, or modulo, whose lookup cost is negligible. */
     @Param({"ring", "modulo"})
     public String placement = "";
 
     private final long[] positions = new long[KEYS];
     private Node[] held = new Node[0];
     private Placement owners = Placement.of(Topology.of());
-    private BoundedLoad roomy = BoundedLoad.of(owners, "1");
-    private BoundedLoad tight = roomy;
+    private BoundedLoad looseBound = BoundedLoad.of(owners, "1");
+    private BoundedLoad tightBound = looseBound;
     private int next;
     private int oldest;
 
-    /** Builds the placement, fills it to its mean, and draws the keys. */
+    /** Builds the placement, preloads it to the mean load, and generates the positions. */
     @Setup
     public void setUp() {
         var rule = placement.equals("ring") ? RingRule.NATIVE : ModuloRule.NATIVE;
-        owners = Placement.of(Topology.of(rule, Nodes.numbered(nodes)));
+        owners = Placement.of(Topology.of(rule, BenchmarkNodes.numbered(nodes)));
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < KEYS; i++) {
             positions[i] = random.nextLong();
         }
-        roomy = BoundedLoad.of(owners, "4");
-        tight = BoundedLoad.of(owners, "1.25");
-        held = new Node[nodes * MEAN];
+        looseBound = BoundedLoad.of(owners, "4");
+        tightBound = BoundedLoad.of(owners, "1.25");
+        held = new Node[nodes * MEAN_LOAD];
         for (int i = 0; i < held.length; i++) {
-            roomy.acquireAt(random.nextLong());
-            held[i] = tight.acquireAt(random.nextLong());
+            looseBound.acquireAt(random.nextLong());
+            held[i] = tightBound.acquireAt(random.nextLong());
         }
     }
 
-    private long key() {
+    private long nextPosition() {
         next = (next + 1) & (KEYS - 1);
         return positions[next];
     }
 
     /**
-     * The lookup alone.
+     * Measures the plain lookup, as a baseline.
      *
      * @return the owner
      */
     @Benchmark
     public Node owner() {
-        return owners.ownerAt(key());
+        return owners.ownerAt(nextPosition());
     }
 
     /**
-     * Acquire and release where the owner has room.
+     * Measures acquire and release when the owner has capacity.
      *
      * @return the node
      */
     @Benchmark
     public Node acquireAndRelease() {
-        Node node = roomy.acquireAt(key());
-        roomy.release(node);
+        Node node = looseBound.acquireAt(nextPosition());
+        looseBound.release(node);
         return node;
     }
 
     /**
-     * At c = 1.25 with every node near its mean: the oldest acquisition is released and another made, which sometimes
-     * passes its owner.
+     * Releases the oldest acquisition and makes a new one, with a load bound of 1.25 times the mean. Some acquisitions
+     * overflow to another node.
      *
      * @return the node
      */
     @Benchmark
     public Node replaceAtQuarter() {
         oldest = oldest + 1 == held.length ? 0 : oldest + 1;
-        tight.release(held[oldest]);
-        Node node = tight.acquireAt(key());
+        tightBound.release(held[oldest]);
+        Node node = tightBound.acquireAt(nextPosition());
         held[oldest] = node;
         return node;
     }

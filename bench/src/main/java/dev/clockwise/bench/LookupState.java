@@ -9,18 +9,18 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What lookups have in common. An operation is one lookup in a loop over all keys, as a program looks up that has many:
- * JMH's own bookkeeping, once an operation, takes as long as some lookups do.
+ * Shared state for lookup benchmarks. Each invocation loops over all keys, because JMH's overhead per invocation is as
+ * large as some lookups.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public abstract class LookupState {
 
-    /** How many different keys of each kind there are, a power of two. */
+    /** The number of distinct keys; a power of two. */
     static final int KEYS = 1 << 14;
 
-    /** How many nodes. */
+    /** The number of nodes. */
     @Param({"10", "100", "1000", "10000"})
     public int nodes;
 }

@@ -14,17 +14,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Building, and the change where one node joins or leaves. */
+/** Measures building a placement, adding a node and removing a node. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class MembershipBenchmark {
 
-    /** How many nodes. */
+    /** The number of nodes. */
     @Param({"10", "100", "1000", "10000"})
     public int nodes;
 
-    /** Who is changed: all that have something to build. */
+    /** The implementations that have a data structure to build. */
     @Param({
         "RING",
         "SLOTS",
@@ -39,48 +39,48 @@ public class MembershipBenchmark {
     })
     public Contenders contender = Contenders.RING;
 
-    @SuppressWarnings("NullAway.Init") // by setUp
+    @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Contender placement;
 
-    /** Builds what is changed. */
+    /** Builds the implementation under test. */
     @Setup
     public void setUp() {
         placement = contender.of(nodes);
     }
 
-    /** Takes a change in place back, outside the time that is measured. */
+    /** Reverts an in-place change, outside the measured time. */
     @TearDown(Level.Invocation)
     public void undo() {
         placement.undo();
     }
 
     /**
-     * Builds it from its nodes.
+     * Builds the placement from scratch.
      *
-     * @return what was built
+     * @return the new placement
      */
     @Benchmark
     public Contender build() {
-        return placement.built();
+        return placement.rebuild();
     }
 
     /**
-     * A node joins.
+     * Adds a node.
      *
-     * @return what it is then
+     * @return the updated placement
      */
     @Benchmark
     public Contender join() {
-        return placement.joined();
+        return placement.addNode();
     }
 
     /**
-     * The node in the middle leaves.
+     * Removes the middle node.
      *
-     * @return what it is then
+     * @return the updated placement
      */
     @Benchmark
     public Contender leave() {
-        return placement.left();
+        return placement.removeNode();
     }
 }

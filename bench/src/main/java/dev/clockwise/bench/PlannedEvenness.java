@@ -17,20 +17,21 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Prints how even planned tokens stay through random changes: {@code bench/run planned [SEEDS] [CHANGES] [NODES…]}.
+ * Prints how balanced the token planner keeps a ring through random changes:
+ * {@code bench/run planned [SEEDS] [CHANGES] [NODES…]}.
  *
- * <p>A seed grows a ring node by node (of more than 100 nodes the last 100 so), then changes it at random, its size
- * within a fifth of where it began: joins, leaves, weight changes and drains, several at once every eighth time. Each
- * row holds mean / 95th percentile / worst over all changes of all seeds. Moved over least is what moved over what any
- * placement within the band has to move. Copies are three, with the nodes in three zones or in none, equal weights,
- * joins and leaves only; they are measured at the end of each seed. Loss is the greatest load of another node, over the
- * mean, when the worst node is lost.
+ * <p>For each seed, a ring is grown node by node and then subjected to random additions, removals, weight changes and
+ * drains, staying within 20 % of its size. One in eight changes is a batch. Each value is shown as mean / 95th
+ * percentile / worst. "moved/least" compares the movement with the minimum needed to stay within the balance tolerance.
+ *
+ * <p>The replica rows use three copies, equal weights, and either three zones or none. "loss" is the max/mean after the
+ * worst single node failure.
  */
 public final class PlannedEvenness {
 
     private static final int COPIES = 3;
 
-    /** Of more nodes than this, all but the last so many are planned at once. */
+    /** Only this many nodes are added one at a time; any before them are planned in a single step. */
     private static final int GROWN_ONE_BY_ONE = 100;
 
     private static final Share TOLERANCE = Share.of(2, 100);
@@ -38,12 +39,12 @@ public final class PlannedEvenness {
 
     private final int nodes;
     private final int changes;
-    private final Series even = new Series();
-    private final Series tokens = new Series();
-    private final Series densest = new Series();
-    private final Series ideal = new Series();
-    private final Series least = new Series();
-    private final Series millis = new Series();
+    private final Series maxOverMean = new Series();
+    private final Series tokensPerNode = new Series();
+    private final Series maxWeightedTokens = new Series();
+    private final Series movedOverIdeal = new Series();
+    private final Series movedOverMinimum = new Series();
+    private final Series planMillis = new Series();
 
     private PlannedEvenness(int nodes, int changes) {
         this.nodes = nodes;
@@ -51,8 +52,8 @@ public final class PlannedEvenness {
     }
 
     /**
-     * Prints a table for {@code SEEDS} seeds (default 200), so many changes each (100) and each number of nodes (10,
-     * 100).
+     * Prints a table for {@code SEEDS} seeds (default 200), {@code CHANGES} changes per seed (default 100) and each
+     * node count (default 10 and 100).
      */
     public static void main(String[] arguments) {
         int seeds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 200;
@@ -80,13 +81,13 @@ public final class PlannedEvenness {
         int first = Math.max(0, nodes - GROWN_ONE_BY_ONE);
         Topology topology = Topology.of(RingRule.TOKENS, List.of());
         if (first > 0) {
-            List<Node> many = IntStream.range(0, first)
+            List<Node> initialNodes = IntStream.range(0, first)
                     .mapToObj(i -> Node.of("s" + seed + "-n" + i))
                     .toList();
-            topology = measured(topology, Topology.of(RingRule.TOKENS, many));
+            topology = planAndMeasure(topology, Topology.of(RingRule.TOKENS, initialNodes));
         }
         for (int i = first; i < nodes; i++) {
-            topology = measured(topology, topology.plus(Node.of("s" + seed + "-n" + i)));
+            topology = planAndMeasure(topology, topology.plus(Node.of("s" + seed + "-n" + i)));
         }
         return topology;
     }
@@ -95,95 +96,101 @@ public final class PlannedEvenness {
         SplittableRandom random = new SplittableRandom(seed);
         Topology topology = start;
         for (int change = 0; change < changes; change++) {
-            Topology wanted = topology;
-            int several = random.nextInt(8) == 0 ? 1 + random.nextInt(Math.max(2, nodes / 20)) : 1;
-            for (int i = 0; i < several; i++) {
-                wanted = changed(wanted, random, "s" + seed + "-c" + change + "-" + i);
+            Topology target = topology;
+            int batchSize = random.nextInt(8) == 0 ? 1 + random.nextInt(Math.max(2, nodes / 20)) : 1;
+            for (int i = 0; i < batchSize; i++) {
+                target = applyRandomChange(target, random, "s" + seed + "-c" + change + "-" + i);
             }
-            topology = measured(topology, wanted);
+            topology = planAndMeasure(topology, target);
         }
     }
 
-    private Topology changed(Topology topology, SplittableRandom random, String joiner) {
+    private Topology applyRandomChange(Topology topology, SplittableRandom random, String joiner) {
         int kind = topology.nodes().size() <= nodes - nodes / 5
                 ? 0
                 : topology.nodes().size() >= nodes + nodes / 5 ? 1 : random.nextInt(4);
-        Node some = topology.nodes().get(random.nextInt(topology.nodes().size()));
+        Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
         int weight = 1 + random.nextInt(4);
         return switch (kind) {
             case 0 -> topology.plus(Node.of(joiner).withWeight(weight));
-            case 1 -> topology.minus(some.id());
-            case 2 -> topology.with(some.withWeight(weight));
-            default -> topology.with(some.withWeight(some.isActive() ? 0 : weight));
+            case 1 -> topology.minus(randomNode.id());
+            case 2 -> topology.with(randomNode.withWeight(weight));
+            default -> topology.with(randomNode.withWeight(randomNode.isActive() ? 0 : weight));
         };
     }
 
-    private Topology measured(Topology before, Topology wanted) {
+    private Topology planAndMeasure(Topology before, Topology target) {
         long start = System.nanoTime();
-        Topology after = TokenPlanner.DEFAULT.plan(before, wanted);
-        millis.add((System.nanoTime() - start) / 1e6);
+        Topology after = TokenPlanner.DEFAULT.plan(before, target);
+        planMillis.add((System.nanoTime() - start) / 1e6);
         long active = after.nodes().stream().filter(Node::isActive).count();
         if (active < 2) {
             return after;
         }
         Placement placement = Placement.of(after);
         Balance balance = Balance.of(placement);
-        even.add(balance.maxOverMean().toDouble());
-        tokens.add((double) count(after) / active);
-        densest.add(balance.nodes().stream()
-                .mapToDouble(each ->
-                        each.node().points().size() / Math.max(1, each.ideal().toDouble() * active))
+        maxOverMean.add(balance.maxOverMean().toDouble());
+        tokensPerNode.add((double) tokenCount(after) / active);
+        maxWeightedTokens.add(balance.nodes().stream()
+                .mapToDouble(nodeShare -> nodeShare.node().points().size()
+                        / Math.max(1, nodeShare.ideal().toDouble() * active))
                 .max()
                 .orElse(0));
         if (before.nodes().stream().anyMatch(Node::isActive)) {
             Movement movement = Movement.between(Placement.of(before), placement);
             if (!movement.ideal().isZero()) {
-                ideal.add(movement.moved().toDouble() / movement.ideal().toDouble());
+                movedOverIdeal.add(
+                        movement.moved().toDouble() / movement.ideal().toDouble());
             }
-            Share bound = leastMovement(movement, balance);
+            Share bound = minimumMovement(movement, balance);
             if (!bound.isZero()) {
-                least.add(movement.moved().toDouble() / bound.toDouble());
+                movedOverMinimum.add(movement.moved().toDouble() / bound.toDouble());
             }
         }
         return after;
     }
 
-    private static int count(Topology topology) {
+    private static int tokenCount(Topology topology) {
         return topology.nodes().stream().mapToInt(node -> node.points().size()).sum();
     }
 
-    /** What any placement within the band has to move: what lacks to its floor, or what is above its ceiling. */
-    private static Share leastMovement(Movement movement, Balance after) {
-        Share lacking = Share.ZERO;
+    /**
+     * Returns a lower bound on the movement needed to bring all nodes within the tolerance: the larger of the total
+     * deficit and the total surplus.
+     */
+    private static Share minimumMovement(Movement movement, Balance after) {
+        Share deficit = Share.ZERO;
         Share kept = Share.ZERO;
         Balance before = Balance.of(movement.before());
         for (NodeShare node : after.nodes()) {
-            Share was = before.nodes().stream()
-                    .filter(each -> each.node().id().equals(node.node().id()))
+            Share oldShare = before.nodes().stream()
+                    .filter(nodeShare ->
+                            nodeShare.node().id().equals(node.node().id()))
                     .map(NodeShare::share)
                     .findFirst()
                     .orElse(Share.ZERO);
             Share floor = node.ideal().times(ONE.minusOrZero(TOLERANCE));
             Share ceiling = node.ideal().times(ONE.plus(TOLERANCE));
-            lacking = lacking.plus(floor.minusOrZero(was)).reduced();
-            kept = kept.plus(was.compareTo(ceiling) < 0 ? was : ceiling).reduced();
+            deficit = deficit.plus(floor.minusOrZero(oldShare)).reduced();
+            kept = kept.plus(oldShare.compareTo(ceiling) < 0 ? oldShare : ceiling)
+                    .reduced();
         }
-        Share beyond = ONE.minusOrZero(kept);
-        return lacking.compareTo(beyond) > 0 ? lacking : beyond;
+        Share surplus = ONE.minusOrZero(kept);
+        return deficit.compareTo(surplus) > 0 ? deficit : surplus;
     }
 
-    private void print(String what) {
+    private void print(String label) {
         System.out.printf(
                 Locale.ROOT,
                 "%-7s max/mean %s, tokens a node %s, of a node over weight/mean %s%n"
                         + "        moved/ideal %s, moved/least %s, plan ms %s%n",
-                what,
-                even,
-                tokens,
-                densest,
-                ideal,
-                least,
-                millis);
+                label,
+                maxOverMean,
+                tokensPerNode,
+                maxWeightedTokens,
+                movedOverIdeal,
+                movedOverMinimum,
+                planMillis);
     }
 
     private static void printCopies(int seeds, int size, int changes, int zones) {
@@ -191,7 +198,7 @@ public final class PlannedEvenness {
         Series losses = new Series();
         TokenPlanner planner = TokenPlanner.DEFAULT;
         for (int seed = 0; seed < seeds; seed++) {
-            Placement placement = Placement.of(copied(planner, seed, size, changes, zones));
+            Placement placement = Placement.of(buildReplicatedRing(planner, seed, size, changes, zones));
             loads.add(placement.topology().nodes().size()
                     * Movement.between(placement, placement).copies(COPIES).nodes().stream()
                             .map(NodeCopies::kept)
@@ -205,16 +212,16 @@ public final class PlannedEvenness {
                 Locale.ROOT, "%d copies, %d zones, copies max/mean %s, loss %s%n", COPIES, zones, loads, losses);
     }
 
-    /** A ring grown to a size that the zones divide, then changed by joins and leaves in turn. */
-    private static Topology copied(TokenPlanner planner, int seed, int size, int changes, int zones) {
+    /** Grows a ring to a multiple of three nodes, then alternately removes and adds nodes. */
+    private static Topology buildReplicatedRing(TokenPlanner planner, int seed, int size, int changes, int zones) {
         SplittableRandom random = new SplittableRandom(seed);
-        int full = size - size % COPIES;
+        int nodeCount = size - size % COPIES;
         Topology topology = Topology.of(RingRule.TOKENS, List.of()).withReplicas(COPIES);
-        for (int i = 0; i < full; i++) {
+        for (int i = 0; i < nodeCount; i++) {
             topology = planner.plan(topology, topology.plus(zoned("s" + seed + "-n" + i, zones, i)));
         }
         for (int i = 0; i < changes / 2; i++) {
-            Node leaver = topology.nodes().get(random.nextInt(full));
+            Node leaver = topology.nodes().get(random.nextInt(nodeCount));
             topology = planner.plan(topology, topology.minus(leaver.id()));
             topology = planner.plan(
                     topology, topology.plus(Node.of("s" + seed + "-c" + i).withZone(leaver.zone())));

@@ -7,24 +7,24 @@ import java.util.OptionalDouble;
 import java.util.SplittableRandom;
 
 /**
- * What a contender is like beside its speed.
+ * The balance, key movement and memory use of a benchmarked implementation.
  *
- * @param maxOverMean the greatest number of keys of a node over the mean, counted
- * @param exactMaxOverMean the same of shares, where they are known
- * @param movedOverLeast how many keys move where a node joins, over one in as many as there are nodes then
- * @param needless the part of all keys that then moves between nodes that were there before
- * @param bytes what it holds in memory
- * @param points how many points or slots it has
+ * @param maxOverMean the highest key count of a node divided by the mean
+ * @param exactMaxOverMean the same ratio from exact shares, if available
+ * @param movedOverIdeal the keys moved by adding a node, relative to the ideal of 1/(n+1)
+ * @param needless the fraction of keys that move between existing nodes
+ * @param bytes the memory use
+ * @param points the number of points or slots
  */
 record Quality(
         double maxOverMean,
         OptionalDouble exactMaxOverMean,
-        double movedOverLeast,
+        double movedOverIdeal,
         double needless,
         long bytes,
         long points) {
 
-    /** The quality of a contender over so many nodes, by these keys. */
+    /** Measures an implementation with the given node count and keys. */
     static Quality of(Contenders contender, int nodes, String[] keys) {
         Contender before = contender.of(nodes);
         IdentityHashMap<Object, int[]> counts = new IdentityHashMap<>();
@@ -36,7 +36,7 @@ record Quality(
         long bytes = before.bytes();
         long points = before.points();
         OptionalDouble exact = before.exactMaxOverMean();
-        Contender after = before.joined();
+        Contender after = before.addNode();
         int moved = 0;
         int needless = 0;
         for (int i = 0; i < keys.length; i++) {
@@ -46,9 +46,10 @@ record Quality(
                 needless += counts.containsKey(owner) ? 1 : 0;
             }
         }
-        int most = counts.values().stream().mapToInt(count -> count[0]).max().orElse(0);
+        int maxCount =
+                counts.values().stream().mapToInt(count -> count[0]).max().orElse(0);
         return new Quality(
-                (double) most * nodes / keys.length,
+                (double) maxCount * nodes / keys.length,
                 exact,
                 (double) moved * (nodes + 1) / keys.length,
                 (double) needless / keys.length,
@@ -56,14 +57,14 @@ record Quality(
                 points);
     }
 
-    /** What counting so many keys of perfectly even nodes would give for the greatest over the mean. */
+    /** Returns the max/mean that sampling noise alone gives for a perfectly even placement. */
     static double maxOverMeanByChance(int nodes, int keys) {
         SplittableRandom random = new SplittableRandom(1);
         int[] counts = new int[nodes];
-        int most = 0;
+        int maxCount = 0;
         for (int i = 0; i < keys; i++) {
-            most = Math.max(most, ++counts[random.nextInt(nodes)]);
+            maxCount = Math.max(maxCount, ++counts[random.nextInt(nodes)]);
         }
-        return (double) most * nodes / keys;
+        return (double) maxCount * nodes / keys;
     }
 }

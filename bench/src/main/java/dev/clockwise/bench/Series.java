@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Figures of one kind, of which the mean, a percentile and the worst are shown. Not thread-safe. */
+/** Collects measurements and summarizes them as mean, percentile and extreme value. Not thread-safe. */
 final class Series {
 
     private final List<Double> values = new ArrayList<>();
@@ -17,27 +17,27 @@ final class Series {
         return values.stream().mapToDouble(Double::doubleValue).average().orElse(0);
     }
 
-    /** Mean, 95th percentile and greatest. */
-    String highest() {
-        return shown(95, values.size() - 1);
+    /** Formats the mean, 95th percentile and maximum. */
+    String summarizeHigh() {
+        return format(95, values.size() - 1);
     }
 
-    /** Mean, 5th percentile and least. */
-    String lowest() {
-        return shown(5, 0);
+    /** Formats the mean, 5th percentile and minimum. */
+    String summarizeLow() {
+        return format(5, 0);
     }
 
-    private String shown(int percentile, int worst) {
+    private String format(int percentile, int worstIndex) {
         if (values.isEmpty()) {
             return "-";
         }
         List<Double> sorted = values.stream().sorted().toList();
-        double at = sorted.get(Math.min(sorted.size() - 1, sorted.size() * percentile / 100));
-        return String.format(Locale.ROOT, "%.4f / %.4f / %.4f", mean(), at, sorted.get(worst));
+        double percentileValue = sorted.get(Math.min(sorted.size() - 1, sorted.size() * percentile / 100));
+        return String.format(Locale.ROOT, "%.4f / %.4f / %.4f", mean(), percentileValue, sorted.get(worstIndex));
     }
 
     @Override
     public String toString() {
-        return highest();
+        return summarizeHigh();
     }
 }

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** Structures behind a ring, from a ready position to the node, over the same points. */
+/** Compares data structures for ring lookup, using the same points and precomputed positions. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -27,23 +27,23 @@ public class StructureBenchmark {
 
     private static final int CHECKS = 100_000;
 
-    /** How many points, 160 of each node. */
+    /** The total number of points, at 160 per node. */
     @Param({"1600", "16000", "160000", "1600000"})
     public int points;
 
-    /** Which structure. */
+    /** The data structure under test. */
     @Param
     public Structures structure = Structures.CLOCKWISE;
 
-    @SuppressWarnings("NullAway.Init") // by setUp
+    @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Structure ring;
 
     private final HashSequence hashes = new HashSequence();
 
-    /** Builds the structure, and checks it against a search by halves. */
+    /** Builds the structure and verifies it against a binary search. */
     @Setup
     public void setUp() {
-        List<Node> nodes = Nodes.numbered(points / Points.PER_NODE);
+        List<Node> nodes = BenchmarkNodes.numbered(points / Points.PER_NODE);
         List<Point> sorted = Points.sorted(nodes);
         ring = structure.of(nodes, sorted);
         SplittableRandom random = new SplittableRandom(2);
@@ -69,27 +69,27 @@ public class StructureBenchmark {
         }
         Node owner = nodes.get(sorted.get(low % sorted.size()).node());
         if (!ring.owner(position).equals(owner)) {
-            throw new IllegalStateException(structure + " of " + Long.toUnsignedString(position) + ": "
-                    + ring.owner(position) + ", not " + owner);
+            throw new IllegalStateException(structure + " returned " + ring.owner(position) + " for position "
+                    + Long.toUnsignedString(position) + ", expected " + owner);
         }
     }
 
-    /** Lookups that do not wait for each other. */
+    /** Measures throughput with independent lookups. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
     public void owner(Blackhole owners) {
-        for (long hash : hashes.ready()) {
+        for (long hash : hashes.precomputed()) {
             owners.consume(ring.owner(hash));
         }
     }
 
-    /** Lookups of which each depends on the owner before. */
+    /** Measures latency: each lookup depends on the result of the previous one. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
     public void ownerInTurn(Blackhole owners) {
         for (int i = 0; i < HashSequence.COUNT; i++) {
-            Node owner = ring.owner(hashes.inTurn());
-            hashes.turn(owner);
+            Node owner = ring.owner(hashes.nextDependent());
+            hashes.advance(owner);
             owners.consume(owner);
         }
     }

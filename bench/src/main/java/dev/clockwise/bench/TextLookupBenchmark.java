@@ -9,27 +9,27 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** The owner of a text key. */
+/** Measures the owner lookup for string keys. */
 public class TextLookupBenchmark extends LookupState {
 
-    /** Who is asked: anyone. */
+    /** The implementation under test. */
     @Param
     public Contenders contender = Contenders.RING;
 
-    @SuppressWarnings("NullAway.Init") // by setUp
+    @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Contender placement;
 
     private final String[] texts = Keys.texts(KEYS);
-    private final String[] beyondAscii =
+    private final String[] nonAsciiTexts =
             Arrays.stream(texts).map(text -> "ключ-" + text.substring(5)).toArray(String[]::new);
 
-    /** Builds what is asked. */
+    /** Builds the implementation under test. */
     @Setup
     public void setUp() {
         placement = contender.of(nodes);
     }
 
-    /** Of a String of 16 characters. */
+    /** Looks up 16-character ASCII keys. */
     @Benchmark
     @OperationsPerInvocation(KEYS)
     public void owner(Blackhole owners) {
@@ -38,11 +38,11 @@ public class TextLookupBenchmark extends LookupState {
         }
     }
 
-    /** Of a String of 16 characters, four of them beyond ASCII. */
+    /** Looks up 16-character keys with four non-ASCII characters. */
     @Benchmark
     @OperationsPerInvocation(KEYS)
     public void ownerBeyondAscii(Blackhole owners) {
-        for (String key : beyondAscii) {
+        for (String key : nonAsciiTexts) {
             owners.consume(placement.owner(key));
         }
     }

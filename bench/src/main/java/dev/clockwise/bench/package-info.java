@@ -1,4 +1,4 @@
-/** JMH benchmarks, and whole-program comparisons with peers. */
+/** JMH benchmarks and comparisons with other consistent hashing libraries. */
 @NullMarked
 package dev.clockwise.bench;
 

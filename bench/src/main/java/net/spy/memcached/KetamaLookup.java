@@ -1,11 +1,11 @@
 package net.spy.memcached;
 
-/** A lookup by a ready hash, which the locator has for its package alone. */
+/** Exposes spymemcached's package-private lookup by hash for the benchmarks. */
 public final class KetamaLookup {
 
     private KetamaLookup() {}
 
-    /** The node of a hash of 32 bits. */
+    /** Returns the node for a 32-bit hash. */
     public static MemcachedNode node(KetamaNodeLocator locator, long hash) {
         return locator.getNodeForKey(hash);
     }

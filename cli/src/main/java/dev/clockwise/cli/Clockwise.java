@@ -11,15 +11,15 @@ import dev.clockwise.cli.explain.ExplainCommand;
 import dev.clockwise.cli.hot.HotCommand;
 import dev.clockwise.cli.imports.ImportCommand;
 import dev.clockwise.cli.move.MoveCommand;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.owner.OwnerCommand;
 import dev.clockwise.cli.password.PasswordCommand;
 import dev.clockwise.cli.plan.PlanCommand;
 import dev.clockwise.cli.rebalance.RebalanceCommand;
 import dev.clockwise.cli.recover.RecoverCommand;
 import dev.clockwise.cli.status.StatusCommand;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
@@ -42,23 +42,22 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code clockwise} command: which node owns a key, and what moves when the nodes change. */
+/** Entry point of the {@code clockwise} command. Dispatches to a subcommand and reports errors. */
 @Command(
         name = "clockwise",
         version = "clockwise " + Version.NUMBER,
         mixinStandardHelpOptions = true,
         scope = CommandLine.ScopeType.INHERIT,
-        description = "Which node owns this key, and what happens to the keys when the nodes change.",
+        description = "Inspect key placement, plan topology changes, and route and reshard Redis fleets.",
         synopsisSubcommandLabel = "VERB",
         footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise plan --nodes cache-1,cache-2,cache-3 --add cache-4",
             "",
-            "Exit codes: 0 fine; 1 a key has no owner, keys move between nodes that did not change, status, check or audit found"
-                    + " something, diff a difference, or import left out what may change owners; 2 bad input, or a"
-                    + " failed read or write.",
-            "Completion for bash and zsh: source <(clockwise completion)"
+            "Exit codes: 0 on success; 1 if the command found a problem or a difference (see the help of"
+                    + " each command); 2 on invalid input or an I/O error.",
+            "To enable completion in bash or zsh: source <(clockwise completion)"
         })
 public final class Clockwise implements Runnable {
 
@@ -67,35 +66,38 @@ public final class Clockwise implements Runnable {
 
     private Clockwise() {}
 
-    /** Runs the command and ends the process with its exit code. */
+    /** Runs the command and exits the JVM with its exit code. */
     public static void main(String[] arguments) {
         System.exit(run(Terminal.standard(), arguments));
     }
 
-    /** Runs the command against {@code terminal} and gives its exit code. */
+    /** Runs the command on {@code terminal} and returns its exit code. */
     static int run(Terminal terminal, String... arguments) {
-        StringWriter help = new StringWriter(); // picocli has no handler for help that cannot be printed
+        StringWriter help = new StringWriter(); // buffered because picocli ignores write errors
         CommandLine command = commandLine(terminal, new PrintWriter(help), arguments);
         int code;
         try {
             code = command.execute(arguments);
             terminal.out().print(help.toString());
             terminal.out().flush();
-        } catch (Output.ReaderGone | Fault e) {
-            code = fault(terminal, command, e, arguments);
+        } catch (Output.BrokenPipeException | CliException e) {
+            code = reportError(terminal, command, e, arguments);
         } catch (OutOfMemoryError e) {
-            terminal.report(
-                    "clockwise: not enough memory (was limited to "
-                            + (Runtime.getRuntime().maxMemory() >> 20)
-                            + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or use fewer nodes, or lower points or weights");
-            code = Exit.FAULT;
+            terminal.printErr("clockwise: out of memory (heap limit "
+                    + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or reduce the nodes, points"
+                    + " or weights");
+            code = ExitCodes.ERROR;
         }
         terminal.error().flush();
         return code;
     }
 
-    /** The verb that was asked for, or else all. Reading the options of every verb would slow down the start. */
-    private static List<Object> verbs(Terminal terminal, String asked) {
+    /**
+     * Returns only the requested subcommand, or all subcommands if none matches or shell completion needs them.
+     * Registering every subcommand with picocli would slow down startup.
+     */
+    private static List<Object> createSubcommands(Terminal terminal, String requestedName) {
         List<Object> all = List.of(
                 new UpCommand(terminal),
                 new StatusCommand(terminal),
@@ -109,7 +111,7 @@ public final class Clockwise implements Runnable {
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new HotCommand(terminal),
-                new RebalanceCommand(terminal, verb -> run(terminal, verb)),
+                new RebalanceCommand(terminal, subcommand -> run(terminal, subcommand)),
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
                 new DiffCommand(terminal),
@@ -117,105 +119,114 @@ public final class Clockwise implements Runnable {
                 new AdoptCommand(terminal),
                 new DialectsCommand(terminal),
                 new CompletionCommand(terminal));
-        for (Object verb : all) {
-            Command command = Objects.requireNonNull(verb.getClass().getAnnotation(Command.class));
-            if (command.name().equals(asked) && !(verb instanceof CompletionCommand)) {
-                return List.of(verb);
+        for (Object subcommand : all) {
+            Command command = Objects.requireNonNull(subcommand.getClass().getAnnotation(Command.class));
+            if (command.name().equals(requestedName) && !(subcommand instanceof CompletionCommand)) {
+                return List.of(subcommand);
             }
         }
         return all;
     }
 
-    /** The command with its verbs. */
+    /** Builds the picocli model of the root command and its subcommands. */
     private static CommandLine commandLine(Terminal terminal, PrintWriter help, String[] arguments) {
         CommandLine root = new CommandLine(new Clockwise());
-        for (Object verb : verbs(terminal, arguments.length == 0 ? "" : arguments[0])) {
-            CommandLine line = new CommandLine(verb);
+        for (Object subcommand : createSubcommands(terminal, arguments.length == 0 ? "" : arguments[0])) {
+            CommandLine line = new CommandLine(subcommand);
             root.addSubcommand(line);
-            if (verb instanceof TopologyCommand topology) {
-                topology.verbs(terminal).forEach(line::addSubcommand);
+            if (subcommand instanceof TopologyCommand topology) {
+                topology.subcommands(terminal).forEach(line::addSubcommand);
             }
         }
-        root.registerConverter(TopologyName.class, name -> new TopologyName(name, terminal.in()));
-        root.registerConverter(Path.class, Clockwise::file);
+        root.registerConverter(TopologyLocation.class, name -> new TopologyLocation(name, terminal.in()));
+        root.registerConverter(Path.class, Clockwise::parseFile);
         root.setOut(help);
         root.setErr(new PrintWriter(terminal.error(), true, StandardCharsets.UTF_8));
         root.setExpandAtFiles(false); // a key may start with @
-        HelpText.layOut(root, terminal.columns());
+        HelpFormatter.configure(root, terminal.columns());
         root.setColorScheme(CommandLine.Help.defaultColorScheme(
-                terminal.screen() ? CommandLine.Help.Ansi.AUTO : CommandLine.Help.Ansi.OFF));
-        root.setParameterExceptionHandler((fault, given) -> fault(terminal, fault.getCommandLine(), fault, arguments));
-        root.setExecutionExceptionHandler((thrown, command, given) -> {
-            if (thrown instanceof RuntimeException fault) {
-                return fault(terminal, command, fault, arguments);
+                terminal.stdoutIsTty() ? CommandLine.Help.Ansi.AUTO : CommandLine.Help.Ansi.OFF));
+        root.setParameterExceptionHandler(
+                (error, parsed) -> reportError(terminal, error.getCommandLine(), error, arguments));
+        root.setExecutionExceptionHandler((thrown, command, parsed) -> {
+            if (thrown instanceof RuntimeException error) {
+                return reportError(terminal, command, error, arguments);
             }
             throw thrown;
         });
         return root;
     }
 
-    private static Path file(String name) {
-        Path file = new TopologyName(name).file();
+    private static Path parseFile(String name) {
+        Path file = new TopologyLocation(name).file();
         if (file == null) {
             throw new TypeConversionException(
-                    "it must be a file (was " + name + "): clockwise topology apply brings a file into a store");
+                    "expected a file (was " + name + "): to write to a topology store, use clockwise topology apply");
         }
         return file;
     }
 
-    /** Errors repeat an argument that stands in the wrong place, even one with a password. */
+    /**
+     * Masks passwords in an error message. Parse errors echo the offending argument, which may be a URL with
+     * credentials.
+     */
     private static String withoutSecrets(String message, String[] arguments) {
         String text = message;
         for (String argument : arguments) {
             if (argument.contains(":/")) {
                 String address = argument.substring(argument.indexOf(":/"));
-                text = text.replace(address, TopologyName.withoutSecrets(address));
+                text = text.replace(address, TopologyLocation.withoutSecrets(address));
             }
         }
         return text;
     }
 
-    /** Reports a fault in one line. What is not the user's doing is a defect of ours, and shows where. */
-    private static int fault(Terminal terminal, CommandLine command, RuntimeException thrown, String[] arguments) {
-        if (thrown instanceof Output.ReaderGone) {
-            return Exit.FINE;
+    /**
+     * Prints a user error on one line and returns the exit code. Any other exception is a bug and is rethrown so that
+     * its stack trace is shown.
+     */
+    private static int reportError(
+            Terminal terminal, CommandLine command, RuntimeException thrown, String[] arguments) {
+        if (thrown instanceof Output.BrokenPipeException) {
+            return ExitCodes.OK;
         }
-        boolean reported = thrown instanceof Fault
+        boolean isUserError = thrown instanceof CliException
                 || thrown instanceof DocumentException
                 || thrown instanceof ParameterException
                 || thrown instanceof IllegalArgumentException;
-        if (!reported) {
+        if (!isUserError) {
             throw thrown;
         }
-        String verb = command.getCommandSpec().qualifiedName();
+        String commandName = command.getCommandSpec().qualifiedName();
         Optional<String> replacement = thrown instanceof UnmatchedArgumentException unmatched
-                ? Replacements.message(verb, unmatched.getUnmatched())
+                ? RemovedArguments.message(commandName, unmatched.getUnmatched())
                 : Optional.empty();
         if (replacement.isPresent()) {
-            terminal.report(verb + ": " + replacement.get());
-            return Exit.FAULT;
+            terminal.printErr(commandName + ": " + replacement.get());
+            return ExitCodes.ERROR;
         }
         String line =
                 withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
-        String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";
-        terminal.report(verb + ": " + line + help);
-        return Exit.FAULT;
+        String help =
+                thrown instanceof ParameterException ? suggestion(thrown) + " (see " + commandName + " --help)" : "";
+        terminal.printErr(commandName + ": " + line + help);
+        return ExitCodes.ERROR;
     }
 
     private static String suggestion(RuntimeException thrown) {
         if (!(thrown instanceof UnmatchedArgumentException unmatched)) {
             return "";
         }
-        CommandSpec verb = unmatched.getCommandLine().getCommandSpec();
+        CommandSpec command = unmatched.getCommandLine().getCommandSpec();
         for (String argument : unmatched.getUnmatched()) {
             if (new File(argument).isFile()) {
-                return verb.findOption("-t") != null
+                return command.findOption("-t") != null
                         ? ": did you mean -t " + argument + "?"
-                        : ": did you mean " + verb.qualifiedName() + " " + argument + "?";
+                        : ": did you mean " + command.qualifiedName() + " " + argument + "?";
             }
         }
-        List<String> known = unmatched.getSuggestions();
-        return known.isEmpty() ? "" : ": did you mean " + String.join(" or ", known) + "?";
+        List<String> suggestions = unmatched.getSuggestions();
+        return suggestions.isEmpty() ? "" : ": did you mean " + String.join(" or ", suggestions) + "?";
     }
 
     @Override

@@ -6,10 +6,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code clockwise completion}: completion of verbs, options and files for bash and zsh. */
+/** {@code clockwise completion}: prints a bash and zsh completion script. */
 @Command(
         name = "completion",
-        description = "Prints a script that completes verbs, options and files in bash and zsh.",
+        description = "Print a completion script for bash and zsh.",
         footer = {"  source <(clockwise completion)"})
 final class CompletionCommand implements Runnable {
 

@@ -1,11 +1,12 @@
 /**
- * The {@code clockwise} command. {@code Clockwise} starts it, lists the verbs and prints errors.
+ * The {@code clockwise} command line. {@code Clockwise} is the entry point.
  *
- * <p>Each verb has a package of its name. There a <em>Command</em> reads the options and makes a <em>Report</em>. The
- * classes <em>Text</em> and <em>Json</em> only print that report. So the text of {@code plan} is made in {@code plan.PlanText}.
+ * <p>Each subcommand has its own package, in which a <em>Command</em> class parses the options and builds a
+ * <em>Report</em>, and the <em>Text</em> and <em>Json</em> classes render that report. For example, the text output of
+ * {@code plan} comes from {@code plan.PlanText}.
  *
- * <p>Verbs share {@code options}, {@code keys} (reading keys), {@code files} (writing files), {@code terminal} and {@code
- * log}. Numbers and plurals are written by {@link dev.clockwise.topology.text.Wording}.
+ * <p>The packages {@code options}, {@code keys} (key input), {@code files} (file output), {@code terminal} and
+ * {@code log} are shared. Numbers and plurals are formatted by {@link dev.clockwise.topology.text.Formatting}.
  */
 @NullMarked
 package dev.clockwise.cli;

@@ -19,7 +19,7 @@ class AdoptCommandTest {
     private static final String SESSIONS = ExampleFiles.path("sessions.yaml");
 
     @Test
-    void aRingIsProvedAndWritten() {
+    void adoptedRingIsVerifiedAndWritten() {
         Path out = folder.resolve("adopted.yaml");
         CommandRun run = CommandRun.of("adopt", SESSIONS, "--out", out.toString());
         assertThat(run.code()).isZero();
@@ -33,7 +33,7 @@ class AdoptCommandTest {
     }
 
     @Test
-    void aTableIsProvedAndItsSlotsAreSlots() throws IOException {
+    void adoptedTableIsVerifiedAndListsSlots() throws IOException {
         Path table = Files.writeString(folder.resolve("table.yaml"), """
                 clockwise: 1
                 placement: { dialect: libmemcached-modula }
@@ -49,7 +49,7 @@ class AdoptCommandTest {
     }
 
     @Test
-    void optionsThatItDoesNotHaveAreRefusedWithWhatItHas() {
+    void unknownOptionsAreRejectedWithAlternatives() {
         CommandRun run = CommandRun.of("adopt", "--nodes", "a,b", SESSIONS);
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
@@ -59,18 +59,18 @@ class AdoptCommandTest {
     }
 
     @Test
-    void whereNothingIsWrittenNoFileIsSaidToBeAsItWas() throws IOException {
+    void writeErrorDoesNotClaimAMissingFileIsUnchanged() throws IOException {
         Path nowhere = folder.resolve("nowhere/x.yaml");
         assertThat(CommandRun.of("adopt", SESSIONS, "--out", nowhere.toString()).err())
                 .isEqualTo("clockwise adopt: could not write " + nowhere
-                        + " (its folder does not exist): no file was written\n");
+                        + " (its directory does not exist): no file was written\n");
         assertThat(CommandRun.of("adopt", SESSIONS, "--out", folder.toString()).err())
                 .isEqualTo(
-                        "clockwise adopt: could not write " + folder + " (it is a directory): the file is as it was\n");
+                        "clockwise adopt: could not write " + folder + " (it is a directory): the file is unchanged\n");
     }
 
     @Test
-    void whatIsPrintedIsTheDocumentAndTheProofBesideIt() {
+    void printsDocumentToStdoutAndVerificationToStderr() {
         CommandRun run = CommandRun.of("adopt", SESSIONS);
         assertThat(run.err()).isEqualTo("every key keeps its node (exact)\n");
         assertThat(TopologyDocument.parse(run.text(), "adopted").nodes()).hasSize(3);

@@ -28,7 +28,7 @@ class AdoptProofTest {
             twemproxy-ketama     | { id: "a:1", weight: 3 }, { id: "b:1", weight: 4 }              | exact
             guava                | { id: a, order: 1 }, { id: b, order: 0 }                        | 100,000 keys counted
             """)
-    void isTold(String dialect, String nodes, String proof) throws IOException {
+    void reportsTheVerificationMethod(String dialect, String nodes, String proof) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nplacement: { dialect: " + dialect + " }\nnodes: [ " + nodes + " ]\n");

@@ -94,7 +94,7 @@ class ArchitectureTest extends ModuleArchitecture {
      * recover publishes as plan does and shows progress as move does.
      */
     @Test
-    void noVerbKnowsAnother() {
+    void subcommandsDoNotDependOnEachOther() {
         slices().matching("dev.clockwise.cli.(*)")
                 .should()
                 .notDependOnEachOther()

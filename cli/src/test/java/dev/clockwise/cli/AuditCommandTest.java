@@ -11,10 +11,10 @@ import dev.clockwise.cli.log.Logs;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.Server;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -57,8 +57,8 @@ class AuditCommandTest {
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final List<RedisServer> servers = new ArrayList<>();
     private final Path file;
-    private final Server router;
-    private final Admin admin;
+    private final RouterServer router;
+    private final AdminServer admin;
     private final TestClient client;
 
     AuditCommandTest(@TempDir Path folder) throws IOException, InterruptedException {
@@ -70,11 +70,11 @@ class AuditCommandTest {
                 file,
                 Topology.of(Node.of("a").withAddress(address(0)), Node.of("b").withAddress(address(1))));
         open(Logs.start(new PrintStream(log, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime));
-        router = open(Server.start(ServerDocument.parse(
+        router = open(RouterServer.start(ServerDocument.parse(
                 "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n",
                 folder.resolve("server.yaml"))));
         RedisListener listener = router.clusters().get(0).listener();
-        admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test"), false));
+        admin = open(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
         client = open(new TestClient(listener.address().getPort()));
     }
 
@@ -93,21 +93,22 @@ class AuditCommandTest {
     }
 
     @Test
-    void withoutAnAuditOldValuesComeBackAndAllSaySo() throws IOException {
+    void staleValuesReappearWithoutAuditAndAreReported() throws IOException {
         set(MOVED, "new");
         assertThat(oldValues(served())).isZero();
         assertThat(oldValues(run("plan", "--remove c --json").json())).isEqualTo(3200);
-        assertThat(run("plan", "--remove c").err()).contains("only copies: keep them", "audit --remove");
+        assertThat(run("plan", "--remove c").err())
+                .contains("keep them, because they are the only copies", "audit --remove");
         assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
 
         assertThat(apply("--remove c").err()).contains("warning: node \"a\" already holds", "node \"b\"");
         assertThat(count(MOVED, "old")).isEqualTo(3200);
         await().atMost(PATIENCE).until(() -> oldValues(served()) > 0);
-        assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already holds");
+        assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already stores");
     }
 
     @Test
-    void afterAnAuditNoOldValueComesBack() throws IOException {
+    void auditPreventsStaleValues() throws IOException {
         set(MOVED, "new");
         CommandRun found = run("audit", "");
         assertThat(found.text()).contains("3,200 stray keys among 7,200 keys (counted)");
@@ -120,7 +121,7 @@ class AuditCommandTest {
         assertThat(count(MOVED, "new")).isEqualTo(3200);
         assertThat(run("audit", "").code()).isZero();
         CommandRun part = run("audit", "--budget 1");
-        assertThat(part.text()).contains("0 stray keys", "Not all keys were seen: raise --budget");
+        assertThat(part.text()).contains("0 stray keys", "The scan is incomplete: raise --budget");
         assertThat(part.code()).isOne();
 
         assertThat(apply("--weight c=0").err()).doesNotContain("warning");
@@ -128,11 +129,11 @@ class AuditCommandTest {
         assertThat(apply("--remove c").err()).isEmpty();
         assertThat(count(MOVED, "old")).isZero();
         assertThat(count(KEPT, "kept")).isEqualTo(800);
-        assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("already holds");
+        assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("already stores");
     }
 
     @Test
-    void itAsksAndNoticesAChangeMeanwhile() throws IOException {
+    void removePromptsAndDetectsConcurrentTopologyChange() throws IOException {
         assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
         CommandRun no = answering("no", () -> {});
         assertThat(no.err()).containsSubsequence("3,200 stray keys are the only copy", "Delete 3,200 stray keys?");
@@ -145,9 +146,9 @@ class AuditCommandTest {
     }
 
     @Test
-    void onlyTheFileThatRoutersServeRemoves() throws IOException {
+    void removeRequiresTheTopologyThatRoutersServe() throws IOException {
         try (TestClient node = servers.get(0).connect()) {
-            node.ask("CLIENT KILL TYPE normal");
+            node.call("CLIENT KILL TYPE normal");
         }
         awaitNameplates();
         Topology now = TopologyDocument.read(file);
@@ -164,14 +165,14 @@ class AuditCommandTest {
         router.close();
         assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
         try (TestClient silent = servers.get(0).connect()) {
-            silent.ask("CLIENT SETNAME " + NodeOptions.of("library").name());
+            silent.call("CLIENT SETNAME " + NodeOptions.of("library").name());
             assertThat(run("audit", "--remove --yes").err()).contains("does not report what it serves");
             assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
         }
     }
 
     @Test
-    void theNodesTellWhichRoutersServe() throws IOException {
+    void routersAreDiscoveredThroughTheNodes() throws IOException {
         Revision now = router.clusters().get(0).source().current();
         JsonNode seen = routers(now, 0).get("routers");
         assertThat(seen).hasSize(1);
@@ -203,14 +204,14 @@ class AuditCommandTest {
     }
 
     @Test
-    void aNodeOutOfReachFailsAnAuditButNoPlan() throws IOException {
+    void unreachableNodeFailsAuditButNotPlan() throws IOException {
         servers.get(2).close();
         CommandRun audit = run("audit", "");
-        assertThat(audit.text()).contains("Not all keys were seen: 1 server could not be read.");
+        assertThat(audit.text()).contains("The scan is incomplete: 1 server could not be read.");
         assertThat(audit.code()).isEqualTo(2);
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             CommandRun plan = run("plan", "--weight c=2 --add d --address d=127.0.0.1:" + silent.getLocalPort());
-            assertThat(plan.err()).matches("note: could not check c.* d for old values\n");
+            assertThat(plan.err()).matches("note: could not check c.* d for stale values\n");
             assertThat(plan.code()).isZero();
         }
     }
@@ -245,7 +246,7 @@ class AuditCommandTest {
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (Node node : now.topology().nodes()) {
                 try (TestClient talk = new TestClient(NodeAddress.of(node).port())) {
-                    assertThat(talk.ask("CLIENT LIST"))
+                    assertThat(talk.call("CLIENT LIST"))
                             .doesNotContain("changing")
                             .contains(
                                     node.isActive()
@@ -276,12 +277,12 @@ class AuditCommandTest {
     }
 
     private void set(List<String> keys, String value) throws IOException {
-        assertThat(client.ask("MSET " + String.join(" " + value + " ", keys) + " " + value))
+        assertThat(client.call("MSET " + String.join(" " + value + " ", keys) + " " + value))
                 .startsWith("+OK");
     }
 
     private long count(List<String> keys, String value) throws IOException {
-        String reply = client.ask("MGET " + String.join(" ", keys));
+        String reply = client.call("MGET " + String.join(" ", keys));
         assertThat(reply).startsWith("*" + keys.size());
         return reply.lines().filter(value::equals).count();
     }

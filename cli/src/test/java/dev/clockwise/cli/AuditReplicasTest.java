@@ -78,7 +78,7 @@ class AuditReplicasTest {
         assertThat(site.run(2, "audit --repair --yes").err()).contains("no router is connected", "--trust-file");
         CommandRun run = site.run(0, "audit --repair --remove --yes --trust-file --json");
 
-        assertThat(run.err()).contains("1 key exists only at replicas");
+        assertThat(run.err()).contains("1 key exists only on replicas");
         assertThat(run.json().at("/copies/repaired").asInt()).isEqualTo(5);
         assertThat(run.json().at("/removed").asInt()).isEqualTo(1);
         assertThat(at(1, "GET k2") + at(1, "TTL k3") + at(1, "EXISTS k4")).isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
@@ -86,7 +86,7 @@ class AuditReplicasTest {
     }
 
     @Test
-    void aFlushedNodeIsNoSourceOfARepairAndOneThatIsOutOfSyncIsNotAsked() throws IOException {
+    void repairSkipsFlushedAndOutOfSyncNodes() throws IOException {
         site.at("a", "FLUSHALL");
         assertThat(site.run(2, "audit --repair --yes --trust-file").err())
                 .contains("was flushed", "0 keys were repaired");

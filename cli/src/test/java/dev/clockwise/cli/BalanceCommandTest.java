@@ -98,7 +98,7 @@ class BalanceCommandTest {
     }
 
     @Test
-    void noNodesAtAll() {
+    void handlesEmptyTopology() {
         CommandRun run = CommandRun.of("balance", "--nodes", "a=0", "--json");
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).isEqualTo("warning: no node has a weight above 0, so no key has an owner\n");

@@ -26,15 +26,15 @@ class CheckCommandTest {
     }
 
     @Test
-    void findingsAreToldWithFigureLimitAndRemedy() {
+    void findingsShowValueLimitAndRemedy() {
         CommandRun run = CommandRun.of("check", "-t", ExampleFiles.path("modulo.yaml"));
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).isEmpty();
         assertThat(run.lines())
                 .containsSequence(
                         "modulo",
-                        "  found   a join would move 80.0 % of keys (exact)",
-                        "  limit   20.0 %, what the joiner gets")
+                        "  found   adding a node would move 80.0 % of keys (exact)",
+                        "  limit   20.0 %, the share of the new node")
                 .endsWith("4 findings.");
     }
 
@@ -169,7 +169,7 @@ class CheckCommandTest {
 
     /** The command that is proposed runs, and moves what was said. */
     @Test
-    void theProposedCommandMovesWhatWasSaid() throws IOException {
+    void proposedCommandMovesTheReportedShare() throws IOException {
         String document = folder.resolve("it's.yaml").toString();
         Files.copy(Path.of(ExampleFiles.path("four-caches.yaml")), Path.of(document));
         CommandRun run = CommandRun.of(
@@ -190,7 +190,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void nodesGivenInlineAreNamedInline() {
+    void suggestedCommandsRepeatInlineNodes() {
         String text = CommandRun.of("check", "--nodes", "a,b=2", "--points", "50", "--load", "a=1,b=1")
                 .text();
         assertThat(text).contains("clockwise plan --nodes a,b=2 --points 50 --weight a=");
@@ -200,7 +200,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void keysThatAreNoTextAreShownAndNotObeyed() throws IOException {
+    void binaryKeysAreEscaped() throws IOException {
         Path log = folder.resolve("access.log");
         Files.write(log, "\u001b[31mred:\n".repeat(9).getBytes(StandardCharsets.UTF_8));
         CommandRun run = CommandRun.of("check", "--nodes", "a,b", "--keys", log.toString());
@@ -234,7 +234,7 @@ class CheckCommandTest {
         assertThat(run.lines())
                 .endsWith(
                         "Load: max/mean 1.500 (measured)",
-                        "No other weights are proposed: in this placement weights move nothing.");
+                        "No new weights are proposed: this placement ignores weights.");
         assertThat(run.text()).doesNotContain("clockwise plan");
     }
 
@@ -263,7 +263,7 @@ class CheckCommandTest {
 
     /** Renamed nodes and joiners keep their places in another system's list. */
     @Test
-    void nodesOfDialectsAreTriedWithWhatTheirRulesAskFor() {
+    void simulatedChangesIncludeDialectAttributes() {
         for (String dialect : List.of("nginx-hash", "libmemcached-modula", "kafka", "guava")) {
             CommandRun run = CommandRun.of(
                     "check", "--nodes", "10.0.0.1:80,10.0.0.2:80,10.0.0.3:80", "--placement", dialect, "--json");
@@ -272,7 +272,7 @@ class CheckCommandTest {
         }
         CommandRun ketama =
                 CommandRun.of("check", "--nodes", "10.0.0.1:80,10.0.0.2:80", "--placement", "libmemcached-ketama");
-        assertThat(ketama.text()).contains("and set server to what is hashed now, which keeps all owners");
+        assertThat(ketama.text()).contains("and set server to the currently hashed string so that no keys move");
     }
 
     @Test
@@ -281,7 +281,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void noActiveNodeIsAFindingAndNoFault() {
+    void noActiveNodeIsAFindingNotAnError() {
         CommandRun run = CommandRun.of("check", "--nodes", "a=0", "--json");
         assertThat(run.code()).isEqualTo(1);
         assertThat(names(run.json())).containsExactly("copies-over-nodes", "no-hot-key-strategy");

@@ -2,7 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ class ChoosingTest {
     private static final String NONE = "–";
 
     @Test
-    void theFiguresAreThoseOfTheCommands() throws IOException {
+    void documentedNumbersMatchCommandOutput() throws IOException {
         String text = Files.readString(ExampleFiles.root().resolve("docs/choosing.md"));
         Map<String, JsonNode> ten = placements(text, 10);
         Map<String, JsonNode> hundred = placements(text, 100);
@@ -74,10 +74,10 @@ class ChoosingTest {
         JsonNode join = placement.get("join");
         double needless = share(join.get("needless")) / share(join.get("ideal"));
         return List.of(
-                Wording.ratio(placement.get("balance").get("maxOverMean").asDouble()),
-                Wording.ratio(placement.get("loss").get("maxOverMean").asDouble()),
+                Formatting.ratio(placement.get("balance").get("maxOverMean").asDouble()),
+                Formatting.ratio(placement.get("loss").get("maxOverMean").asDouble()),
                 String.format(Locale.ROOT, "%.1f %%", 100 * needless),
-                Wording.bytes(placement.get("bytes").asLong()));
+                Formatting.bytes(placement.get("bytes").asLong()));
     }
 
     private static double share(JsonNode part) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.server.Server;
+import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
@@ -43,14 +43,14 @@ class ClientCertificateTest {
         return RedisServer.start(Stream.concat(options, Stream.of(more)).toArray(String[]::new));
     }
 
-    private static Server router(Path folder, String topology, String fields) throws Exception {
-        return Server.start(ServerDocument.parse(
+    private static RouterServer router(Path folder, String topology, String fields) throws Exception {
+        return RouterServer.start(ServerDocument.parse(
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
                         + topology + "', nodes: { tls: { ca: " + CERTIFICATE + fields + " } } }]\n",
                 folder.resolve("server.yaml")));
     }
 
-    private static TestClient talk(Server router) throws Exception {
+    private static TestClient talk(RouterServer router) throws Exception {
         return new TestClient(router.clusters().get(0).listener().address().getPort());
     }
 
@@ -71,52 +71,52 @@ class ClientCertificateTest {
                 RedisServer second = member(ports.get(2), ports.get(3));
                 TestClient direct = first.connect();
                 TestClient joiner = second.connect()) {
-            direct.ask("CLUSTER ADDSLOTSRANGE 0 16383");
-            await().until(() -> direct.ask("CLUSTER INFO").contains("cluster_state:ok"));
-            try (Server router = router(folder, name, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+            direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
+            await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
+            try (RouterServer router = router(folder, name, ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient talk = talk(router)) {
                 // The first key is in slot 0, and the second in slot 16383.
-                assertThat(talk.ask("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
+                assertThat(talk.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
                 CommandRun move =
                         run("move --yes -t " + name + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
-                assertThat(joiner.ask("DBSIZE")).isEqualTo(":1\r\n");
-                assertThat(talk.ask("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
+                assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
+                assertThat(talk.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }
         }
     }
 
     @Test
-    void theRouterMoveAndAuditShowOne(@TempDir Path folder) throws Exception {
+    void routerMoveAndAuditPresentClientCertificate(@TempDir Path folder) throws Exception {
         List<Integer> ports = FreePorts.take(2);
         Path file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
         try (RedisServer first = server(ports.get(0));
                 RedisServer second = server(ports.get(1))) {
-            try (Server router = router(folder, "t.yaml", "");
+            try (RouterServer router = router(folder, "t.yaml", "");
                     TestClient talk = talk(router)) {
                 await().untilAsserted(() ->
-                        assertThat(talk.ask("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
+                        assertThat(talk.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
             }
             String trust = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
-            assertThat(run("audit" + trust).err()).contains("go together (was only --nodes-certificate)");
+            assertThat(run("audit" + trust).err()).contains("must be used together (was only --nodes-certificate)");
             assertThat(run("audit" + trust + " --nodes-key " + FILES.resolve("other.key"))
                             .err())
-                    .contains("the key is not that of the certificate");
+                    .contains("the private key does not match the certificate");
             trust += " --nodes-key " + KEY;
-            try (Server router = router(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
+            try (RouterServer router = router(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient talk = talk(router)) {
-                assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
+                assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
-                assertThat(talk.ask("GET k")).isEqualTo("$1\r\nv\r\n");
+                assertThat(talk.call("GET k")).isEqualTo("$1\r\nv\r\n");
                 assertThat(run("audit" + trust).code()).isZero();
             }
             try (TestClient old = first.connect();
                     TestClient now = second.connect()) {
-                assertThat(List.of(old.ask("EXISTS k"), now.ask("EXISTS k"))).containsExactly(":0\r\n", ":1\r\n");
+                assertThat(List.of(old.call("EXISTS k"), now.call("EXISTS k"))).containsExactly(":0\r\n", ":1\r\n");
             }
         }
     }

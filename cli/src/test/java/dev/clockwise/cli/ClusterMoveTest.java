@@ -89,7 +89,7 @@ class ClusterMoveTest {
     }
 
     @Test
-    void aPlanShowsRangesFirstAndNoLogin(@TempDir Path folder) throws IOException {
+    void planShowsSlotRangesFirstAndHidesCredentials(@TempDir Path folder) throws IOException {
         Path saved = folder.resolve("next.yaml");
         Path page = folder.resolve("plan.html");
         String change = "--add 127.0.0.1:1=2";
@@ -106,32 +106,32 @@ class ClusterMoveTest {
                 .startsWith("8,192 slots move:");
         assertThat(CommandRun.expecting(1, "diff " + name + " " + saved).text()).doesNotContain(PASSWORD);
         assertThat(CommandRun.expecting(2, "move " + name + " " + saved).err())
-                .contains("BEFORE and AFTER do not go with cluster://");
+                .contains("BEFORE and AFTER are not supported with cluster://");
     }
 
     @ParameterizedTest
     @CsvSource({"owner, {b}", "explain, {b}", "explain, {b} --json", "balance, --json"})
-    void verbsThatReadNameTheOwner(String verb, String options) {
+    void readOnlyCommandsReportTheClusterOwner(String verb, String options) {
         assertThat(run(0, verb, options).text()).contains(server(first));
     }
 
     @Test
-    void compareTakesTheNodes() {
+    void compareAcceptsACluster() {
         assertThat(run(0, "compare", "").text()).contains("2 nodes");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            plan | --add 127.0.0.1:1 --apply | --apply does not go with cluster://
-            plan | --placement ring | --placement does not go with cluster://
-            move | --zone a=b | --zone does not go with cluster://
-            move | --replace a=b | write --add NEW --remove OLD
-            move | --replicas 2 | --replicas does not go with cluster://
-            move | --reverse --no-save | --no-save does not go with cluster://
-            move | --reverse --patience 2 | --patience does not go with cluster://
-            move | --reverse --throttle 1ms | --throttle in ms does not go with cluster://
+            plan | --add 127.0.0.1:1 --apply | --apply is not supported with cluster://
+            plan | --placement ring | --placement is not supported with cluster://
+            move | --zone a=b | --zone is not supported with cluster://
+            move | --replace a=b | use --add NEW --remove OLD
+            move | --replicas 2 | --replicas is not supported with cluster://
+            move | --reverse --no-save | --no-save is not supported with cluster://
+            move | --reverse --patience 2 | --patience is not supported with cluster://
+            move | --reverse --throttle 1ms | --throttle in ms is not supported with cluster://
             move | --add cache-5 | as HOST:PORT (was "cache-5")
-            move | --add redis://:s3cret@127.0.0.1:1 | the login and TLS come from -t
+            move | --add redis://:s3cret@127.0.0.1:1 | credentials and TLS settings come from -t
             move | --weight 127.0.0.1:1=2 | or write --add 127.0.0.1:1=2
             move | --add 127.0.0.1:1 --remove 127.0.0.1:1 | is named twice
             audit | --json | use clockwise check
@@ -140,14 +140,14 @@ class ClusterMoveTest {
             topology history | --json | clockwise check
             topology routers | --json | clockwise check
             """)
-    void whatMakesNoSenseIsRefusedInOneLine(String verb, String options, String line) {
+    void unsupportedOptionsAreRejectedInOneLine(String verb, String options, String line) {
         assertThat(run(2, verb, options).err()).hasLineCount(1).contains(line);
     }
 
     @Test
     void aJoinerMustBeAnEmptyClusterNode() throws Exception {
         try (LocalRedis plain = LocalRedis.start("--requirepass", PASSWORD);
-                LocalRedis other = cluster.spare()) {
+                LocalRedis other = cluster.startSpare()) {
             assertThat(run(2, "move", "--yes --add " + server(plain)).text())
                     .contains("start it with cluster-enabled yes");
             ask(other, "CLUSTER ADDSLOTS 1");
@@ -159,7 +159,7 @@ class ClusterMoveTest {
     }
 
     @Test
-    void bigKeysAndLackOfRoomAreNamedBeforeTheMove() {
+    void preflightReportsBigKeysAndInsufficientMemory() {
         ask(first, "SETRANGE {b}big 3000000 x");
         ask(second, "CONFIG SET maxmemory 3mb");
         CommandRun run = run(1, "move", "--yes --remove " + server(first));
@@ -172,7 +172,7 @@ class ClusterMoveTest {
     void aNodeJoinsIsDrainedReturnsAndLeaves() throws Exception {
         fill(2000);
         String keys = ask(first, "DBSIZE");
-        try (LocalRedis joiner = cluster.spare()) {
+        try (LocalRedis joiner = cluster.startSpare()) {
             String add = "--yes --add localhost:" + joiner.port() + "=0.01";
             assertThat(run(0, "move", add + " --json")
                             .json()
@@ -191,8 +191,8 @@ class ClusterMoveTest {
     }
 
     @Test
-    void theOnlyServerInTheNameLeavesAndReturns() throws Exception {
-        try (LocalRedis joiner = cluster.spare()) {
+    void onlySeedNodeCanLeaveAndRejoin() throws Exception {
+        try (LocalRedis joiner = cluster.startSpare()) {
             run(0, "move", "--yes --add " + server(joiner) + "=0.001");
             String move = "move --yes -t cluster://:" + PASSWORD + "@" + server(joiner);
             CommandRun.expecting(0, move + " --remove " + server(joiner));
@@ -210,9 +210,9 @@ class ClusterMoveTest {
                 task -> new Thread(task).start());
         until("a slot has moved", () -> slow.isDone() || !table().equals(table));
         assertThat(run(2, "move", "--yes --weight " + server(first) + "=2").err())
-                .contains("another move of this cluster runs");
+                .contains("another move of this cluster is running");
         run(0, "move", "--cancel");
-        assertThat(slow.join().text()).contains("no slot is open", "The move is unfinished");
+        assertThat(slow.join().text()).contains("no slot is migrating", "The move is unfinished");
         assertThat(table()).isNotEqualTo(table);
         run(0, "move", "--yes --reverse");
     }
@@ -220,18 +220,18 @@ class ClusterMoveTest {
     @Test
     void anOpenSlotIsNamedByCheckAndAFailedCancelReportsItsCause() {
         askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
-        assertThat(run(1, "check", "").text()).contains("open-slots", "slots are open: " + SLOT);
+        assertThat(run(1, "check", "").text()).contains("open-slots", "slots are being migrated: " + SLOT);
         assertThat(run(2, "move", "--cancel").err()).contains("such as \"{b}old\"");
         askAll(second, List.of("ASKING", "DEL {b}old"));
         run(0, "move", "--yes --weight " + server(first) + "=1");
     }
 
     @Test
-    void checkNamesWhatAClusterLacks() {
+    void checkReportsClusterFindings() {
         assertThat(run(1, "check", "--json").json().get("findings").findValuesAsString("name"))
                 .containsExactly("no-replica", "full-coverage", "no-hot-key-strategy", "no-load-check");
         ask(first, "CLUSTER DELSLOTS " + SLOT);
-        assertThat(run(1, "check", "").text()).contains("nodes-disagree", "uncovered-slots", "owns the slots " + SLOT);
+        assertThat(run(1, "check", "").text()).contains("nodes-disagree", "uncovered-slots", "owns slots " + SLOT);
         ask(first, "CLUSTER ADDSLOTS " + SLOT);
         until(
                 "the cluster serves",

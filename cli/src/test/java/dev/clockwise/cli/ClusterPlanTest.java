@@ -36,7 +36,7 @@ class ClusterPlanTest {
 
     @Test
     @Tag("exhaustive")
-    void norDoFiftyPlans() throws Exception {
+    void fiftyPlansMoveNoMoreSlotsThanRedisCli() throws Exception {
         compare(50);
     }
 
@@ -47,7 +47,7 @@ class ClusterPlanTest {
                 Random random = new Random(seed);
                 List<LocalRedis> nodes = new ArrayList<>();
                 for (int count = 3 + random.nextInt(5); count > 0; count--) {
-                    nodes.add(servers.spare());
+                    nodes.add(servers.startSpare());
                 }
                 form(nodes, random);
                 List<String> theirs = new ArrayList<>(List.of(

@@ -79,7 +79,7 @@ class CompareCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"four-caches.yaml", "weighted.yaml", "three-zones.yaml"})
     @Tag("long")
-    void figuresAreThoseOfTheLibrary(String example) {
+    void resultsMatchTheLibrary(String example) {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path(example)));
         JsonNode json = json("-t", ExampleFiles.path(example), "--add", "new=2", "--remove", firstActive(topology));
         for (Map.Entry<String, PlacementRule> each : RULES.entrySet()) {
@@ -148,7 +148,7 @@ class CompareCommandTest {
         assertMoves(own.get("join"), movement(Placement.of(before), Placement.of(after)));
         assertThat(own.get("leave").get("tried").asInt()).isEqualTo(4);
         assertThat(own.get("missing")).isEmpty();
-        assertThat(own.get("limit").asString()).isEqualTo("its slots are in the document");
+        assertThat(own.get("limit").asString()).isEqualTo("its slots are stored in the topology document");
         assertThat(json.get("unserved")).isEmpty();
         assertThat(json.get("advice").get("keep").asBoolean()).isTrue();
 
@@ -250,7 +250,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void theMeanOfAllLeavesIsOverEachNode() {
+    void meanRemovalCoversEveryNode() {
         JsonNode leave = placement(json("-t", ExampleFiles.path("weighted.yaml")), "ring of 160 points")
                 .get("leave");
         assertThat(leave.get("tried").asInt()).isEqualTo(4);
@@ -307,7 +307,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void whatCannotServeIsListedWithItsReason() throws IOException {
+    void unsupportedPlacementsAreListedWithReason() throws IOException {
         Path heavy = Files.writeString(
                 folder.resolve("heavy.yaml"),
                 "clockwise: 1\nplacement: { type: rendezvous }\nnodes: [{ id: a, weight: 9000 }, { id: b }]\n");
@@ -315,13 +315,13 @@ class CompareCommandTest {
         assertThat(json.get("unserved")).hasSize(1);
         JsonNode ring = json.get("unserved").get(0);
         assertThat(ring.get("placement").asString()).isEqualTo("ring of 160 points");
-        assertThat(ring.get("reason").asString()).startsWith("a ring has at most 1048576 points");
+        assertThat(ring.get("reason").asString()).startsWith("a ring may have at most 1048576 points");
         assertThat(CommandRun.of("compare", "-t", heavy.toString()).text())
-                .contains("CANNOT SERVE THIS TOPOLOGY\n  ring of 160 points  a ring has at most 1048576 points");
+                .contains("CANNOT SERVE THIS TOPOLOGY\n  ring of 160 points  a ring may have at most 1048576 points");
     }
 
     @Test
-    void pointsGivenByHandTakeNoJoiner() {
+    void manualPointsCannotAddANode() {
         JsonNode own = placement(json("-t", ExampleFiles.path("clock-face.yaml")), "custom-ring");
         assertThat(own.get("join").isNull()).isTrue();
         assertThat(own.get("missing").get(0).asString()).startsWith("join: ").contains("new-node");
@@ -331,7 +331,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void oneNodeHasNoLeave() {
+    void singleNodeTopologyOmitsRemoval() {
         JsonNode json = json("--nodes", "a,b=0");
         assertThat(json.get("placements"))
                 .allMatch(each -> each.get("leave").isNull() && each.get("loss").isNull());
@@ -343,7 +343,7 @@ class CompareCommandTest {
 
     @Test
     @Tag("long")
-    void manyNodesAreTriedInPart() {
+    void largeTopologiesSampleRemovals() {
         StringBuilder nodes = new StringBuilder("n0");
         for (int i = 1; i < 40; i++) {
             nodes.append(",n").append(i);
@@ -358,8 +358,9 @@ class CompareCommandTest {
                 .isEqualTo(40);
         CommandRun run = CommandRun.of("compare", "--nodes", nodes.toString());
         assertThat(run.text())
-                .contains("leave  of each node in turn, of some where marked °: the mean, and the largest\n")
-                .contains("° of some nodes tried, not of each");
+                .contains(
+                        "leave  of each node in turn (a sample of nodes if marked °), showing the mean and the largest\n")
+                .contains("° based on a sample of the nodes");
         List<String> panel = run.lines().stream()
                 .dropWhile(line -> !line.contains("LARGEST"))
                 .toList();
@@ -367,12 +368,12 @@ class CompareCommandTest {
                 .anyMatch(line -> line.matches("  maglev 65,537 +[0-9.]+ %° +[0-9.]+ %° +[0-9.]+ %° .*"))
                 .anyMatch(line -> line.matches("\\* ring of 160 points +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % .*"));
         assertThat(CommandRun.of("compare", "--nodes", "a,b").text())
-                .contains("leave  of each node in turn: the mean, and the largest\n");
+                .contains("leave  of each node in turn, showing the mean and the largest\n");
     }
 
     @Test
     @Tag("long")
-    void adviceKeepsToTheRatioAskedFor() {
+    void adviceRespectsWithinOption() {
         String nodes = "a,b,c,d,e,f,g,h,i,j";
         JsonNode loose = json("--nodes", nodes, "--within", "1.5").get("advice");
         assertThat(loose.get("keep").asBoolean()).isTrue();
@@ -406,7 +407,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void aTerminalIsToldWhichPlacementIsWorkedOn() {
+    void terminalShowsProgressPerPlacement() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         long[] now = {0};
         Terminal terminal = new Terminal(

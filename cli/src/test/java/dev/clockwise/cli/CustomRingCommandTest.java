@@ -49,7 +49,7 @@ class CustomRingCommandTest {
     }
 
     @Test
-    void diffProvesThatItIsTheDialect() throws IOException {
+    void diffShowsCustomRingEqualsDialect() throws IOException {
         CommandRun run = CommandRun.of("diff", file("ring.yaml", RING), file("dialect.yaml", DIALECT));
         assertThat(run.code()).as(run.err()).isZero();
     }
@@ -71,7 +71,7 @@ class CustomRingCommandTest {
     }
 
     @Test
-    void whoJoinsIsListedLast() throws IOException {
+    void addedNodeIsListedLast() throws IOException {
         Path saved = folder.resolve("saved.yaml");
         CommandRun run = CommandRun.of(
                 "plan", "-t", file("ring.yaml", RING), "--add", "10.0.0.4:11211", "--save", saved.toString());
@@ -80,7 +80,7 @@ class CustomRingCommandTest {
     }
 
     @Test
-    void checkAndCompareKnowThatPointsAreShared() throws IOException {
+    void checkAndCompareHandleSharedPointCounts() throws IOException {
         String ring = file("ring.yaml", RING);
         CommandRun check = CommandRun.of("check", "-t", ring, "--balance", "1.01");
         assertThat(check.code()).as(check.err()).isEqualTo(1);

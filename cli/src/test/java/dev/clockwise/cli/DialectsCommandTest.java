@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 class DialectsCommandTest {
 
     @Test
-    void allAreListedThenThoseThatAreNotOffered() {
+    void listsDialectsThenUnsupportedSystems() {
         CommandRun run = CommandRun.of("dialects");
         assertThat(run.code()).isZero();
         assertThat(run.lines())
@@ -22,16 +22,16 @@ class DialectsCommandTest {
                         "  places  hash modulo the number of servers; weights are ignored",
                         "  proof   the real program was asked",
                         "twemproxy-ketama",
-                        "Not offered",
+                        "Not supported",
                         "  twemproxy, distribution: random",
-                        "    it draws a server at random: no mapping")
+                        "    it picks a server at random, so there is no fixed mapping")
                 .containsAll(Dialects.all().stream().map(Dialect::name).toList());
         assertThat(Dialects.refused())
                 .allSatisfy(refused -> assertThat(run.lines()).contains("  " + refused.system()));
     }
 
     @Test
-    void oneIsShownWithAllThatItMustBeTold() {
+    void showsParametersAndNodeFields() {
         assertThat(CommandRun.of("dialects", "guava").text()).isEqualTo("""
                         guava
                           system  Guava 33: Hashing.consistentHash
@@ -39,30 +39,28 @@ class DialectsCommandTest {
                           proof   the real program was asked
 
                         Parameters
-                          hash: the hash of keys, which the caller chooses
-                            one of murmur3_128, farmHashFingerprint64; murmur3_128 where it is left out
+                          hash: the key hash that the caller uses
+                            one of murmur3_128, farmHashFingerprint64 (default murmur3_128)
 
-                        Fields of a node
-                          order (required): the number of the bucket
+                        Node fields
+                          order (required): the bucket number
 
                         In a document: placement: { dialect: guava }
                         """);
         assertThat(CommandRun.of("dialects", "hazelcast").lines())
                 .contains(
-                        "    an integer from 1; 271 where it is left out",
-                        "  slots: the numbers that the node has, as in 0-90,181");
+                        "    a positive integer (default 271)",
+                        "  slots: the numbers assigned to the node, such as 0-90,181");
         assertThat(CommandRun.of("dialects", "cassandra-murmur3").lines())
                 .contains(
                         "No parameters",
                         "  tokens (required): the node's tokens as the system prints them, separated by commas");
         assertThat(CommandRun.of("dialects", "twemproxy-ketama").text())
-                .contains(
-                        "    a text; empty where it is left out\n",
-                        "  name: the name that the pool gives the server\n");
+                .contains("    a string (empty by default)\n", "  name: the server's name in the pool\n");
     }
 
     @Test
-    void everyOneIsShown() {
+    void everyDialectCanBeShown() {
         for (Dialect dialect : Dialects.all()) {
             CommandRun run = CommandRun.of("dialects", dialect.name());
             assertThat(run.code()).isZero();
@@ -71,7 +69,7 @@ class DialectsCommandTest {
     }
 
     @Test
-    void jsonHoldsTheSame() {
+    void jsonMatchesText() {
         JsonNode all = CommandRun.of("dialects", "--json").json();
         assertThat(all.get("dialects")).hasSize(Dialects.all().size());
         assertThat(all.get("refused")).hasSize(Dialects.refused().size());
@@ -93,12 +91,12 @@ class DialectsCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ketma            | there is no dialect "ketma": name one of those that clockwise dialects lists
-            twemproxy-ketam  | there is no dialect "twemproxy-ketam": write twemproxy-ketama
-            nginx            | there is no dialect "nginx": write nginx-consistent or nginx-hash
-            npm              | there is no dialect "npm": write npm-hashring, npm-memcached, npm-ketama or npm-node-hashring
+            ketma            | unknown dialect "ketma": run clockwise dialects for a list
+            twemproxy-ketam  | unknown dialect "twemproxy-ketam": try twemproxy-ketama
+            nginx            | unknown dialect "nginx": try nginx-consistent or nginx-hash
+            npm              | unknown dialect "npm": try npm-hashring, npm-memcached, npm-ketama or npm-node-hashring
             """)
-    void refusals(String arguments, String message) {
+    void rejectsInvalidArguments(String arguments, String message) {
         CommandRun run = CommandRun.of(("dialects " + arguments).split(" ", -1));
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).isEqualTo("clockwise dialects: " + message + "\n");

@@ -51,18 +51,18 @@ class DiffCommandTest {
     }
 
     @Test
-    void weightsOnOneSideOnly() throws IOException {
+    void diagnosesDifferentWeights() throws IOException {
         String left = document(
                 "left.yaml", "{ dialect: twemproxy-ketama }", i -> server(i) + (i % 6 == 1 ? ", weight: 3" : ""));
         String right = document("right.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
         assertThat(differing("diff", left, right).lines())
                 .contains(
                         "cause           weights: 10.0.0.1:11211, 10.0.0.7:11211 weigh 3 on the left, 1 on the right",
-                        "                with that changed the two are alike (exact)");
+                        "                with that changed both sides are identical (exact)");
         String owners = owners(right);
         assertThat(differing("diff", left, "--owners", owners).lines())
-                .contains(
-                        "cause           none found: no dialect gives these owners with the nodes and weights on the left");
+                .contains("cause           none found: no dialect produces these owners from the nodes and"
+                        + " weights on the left");
     }
 
     private String owners(String document) throws IOException {
@@ -76,7 +76,7 @@ class DiffCommandTest {
     }
 
     @Test
-    void aServerOnOneSideOnly() throws IOException {
+    void diagnosesMissingServer() throws IOException {
         String left = document("left.yaml", "{ dialect: libmemcached-modula }", DiffCommandTest::server);
         String right = document("right.yaml", "{ dialect: libmemcached-modula }", i -> i == 5 ? "" : server(i));
         assertThat(differing("diff", left, right).lines())
@@ -88,7 +88,7 @@ class DiffCommandTest {
     }
 
     @Test
-    void oneParameterOfADialect() throws IOException {
+    void diagnosesDifferentDialectParameter() throws IOException {
         String left = document("left.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
         String right = document("right.yaml", "{ dialect: twemproxy-ketama, hash: md5 }", DiffCommandTest::server);
         assertThat(differing("diff", left, right).lines())
@@ -114,7 +114,7 @@ class DiffCommandTest {
     }
 
     @Test
-    void idsThatAreHashedInPlaceOfAddresses() throws IOException {
+    void diagnosesIdsHashedInsteadOfAddresses() throws IOException {
         String left = document(
                 "left.yaml",
                 "{ dialect: uhashring, hashFn: ketama }",
@@ -124,13 +124,13 @@ class DiffCommandTest {
                 .contains(
                         "matched by address: c10 is 10.0.0.10:11211, c11 is 10.0.0.11:11211,"
                                 + " c12 is 10.0.0.12:11211 and 9 more",
-                        "note: c1 and 11 other nodes on the left have no server, so uhashring hashes the id c1,"
-                                + " not the address 10.0.0.1:11211",
-                        "                with these changed the two are alike (exact)")
+                        "note: server is not set for c1 and 11 other nodes on the left, so uhashring"
+                                + " hashes the id c1, not the address 10.0.0.1:11211",
+                        "                with these changed both sides are identical (exact)")
                 .anyMatch(line -> line.startsWith("cause           server: c1 has none, so its id is hashed"))
                 .anyMatch(line -> line.startsWith("and             boundary: strictly-after"))
                 .anyMatch(line -> line.matches(
-                        " +not all of it: with that changed, 1,767 of 4,294,967,296 positions" + " still differ"));
+                        " +partial cause: with that changed, 1,767 of 4,294,967,296 positions still differ"));
         JsonNode json = CommandRun.of("diff", "--json", left, right).json();
         assertThat(json.get("matchedByAddress")).hasSize(12);
         assertThat(json.get("left").get("hashedById")).hasSize(12);
@@ -139,7 +139,7 @@ class DiffCommandTest {
     }
 
     @Test
-    void whichParameterToSet() throws IOException {
+    void suggestsWhichParameterToSet() throws IOException {
         String left = document("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::server);
         String right = document("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::server);
         assertThat(differing("diff", left, right).lines())
@@ -157,24 +157,24 @@ class DiffCommandTest {
     }
 
     @Test
-    void rulesThatHaveNothingInCommon() throws IOException {
+    void reportsUnrelatedPlacementTypes() throws IOException {
         String left = document("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::server);
         String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
         assertThat(differing("diff", left, python).lines())
-                .contains(
-                        "cause           rules of different kinds: on the left spymemcached-ketama places by a ring of"
-                                + " points, on the right pymemcache by a rank of the nodes for each key");
+                .contains("cause           different kinds of placement: spymemcached-ketama on the left"
+                        + " places by a ring of points, and pymemcache on the right by a ranking of the"
+                        + " nodes for each key");
         String twemproxy = document("tw.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
         assertThat(differing("diff", left, twemproxy).lines())
                 .contains(
                         "cause           no single change explains it",
-                        "                what differs, and how much by itself:")
+                        "                differences, with the effect of each alone:")
                 .anyMatch(line -> line.startsWith("                spelling: labels such as"))
                 .anyMatch(line -> line.startsWith("                hash of keys: keys by bytes 0 to 3 of md5"));
     }
 
     @Test
-    void ownersTellTheDialect() throws IOException {
+    void detectsDialectFromRecordedOwners() throws IOException {
         String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
         String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
         assertThat(differing("diff", left, "--owners", owners(python)).lines())
@@ -184,44 +184,47 @@ class DiffCommandTest {
         Path few = folder.resolve("few.tsv");
         Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
         assertThat(differing("diff", left, "--owners", few.toString()).lines())
-                .contains("cause           not looked for: that takes 30 keys or more");
+                .contains("cause           not diagnosed: at least 30 keys are required");
     }
 
     @Test
-    void alike() throws IOException {
+    void reportsIdenticalTopologies() throws IOException {
         String left = document(
                 "left.yaml", "{ dialect: spymemcached-ketama, format: LIBMEMCACHED }", DiffCommandTest::server);
         String right = document("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::server);
         CommandRun run = CommandRun.of("diff", left, right);
         assertThat(run.code()).isZero();
-        assertThat(run.lines()).contains("Alike: every key has the same node (exact)");
+        assertThat(run.lines()).contains("Identical: every key has the same node (exact)");
     }
 
     @Test
-    void refusals() throws IOException {
+    void rejectsInvalidArguments() throws IOException {
         String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
         Path empty = Files.createFile(folder.resolve("empty.tsv"));
         assertRefused(
-                "diff compares two sides (was 4): name LEFT and RIGHT, or LEFT and --owners FILE",
+                "diff requires exactly two inputs (was 4): specify LEFT and RIGHT, or LEFT and --owners FILE",
                 "diff",
                 left,
                 "a",
                 "b",
                 "c");
-        assertRefused("diff compares two sides (was 1): name LEFT and RIGHT, or LEFT and --owners FILE", "diff", left);
         assertRefused(
-                "diff compares two sides (was 1): name LEFT, for which --owners has RIGHT",
+                "diff requires exactly two inputs (was 1): specify LEFT and RIGHT, or LEFT and --owners FILE",
+                "diff",
+                left);
+        assertRefused(
+                "diff requires exactly two inputs (was 1): specify only LEFT, because --owners replaces RIGHT",
                 "diff",
                 "--owners",
                 empty.toString());
         assertRefused(
-                "owners file " + empty + " holds no owners: write a key, a tab and its owner on each line",
+                "owners file " + empty + " contains no owners: each line must have a key, a tab and the key's owner",
                 "diff",
                 left,
                 "--owners",
                 empty.toString());
         assertRefused(
-                "--owners names its own keys, and --keys was given too: leave --keys out",
+                "--keys cannot be combined with --owners, which supplies its own keys",
                 "diff",
                 left,
                 "--owners",

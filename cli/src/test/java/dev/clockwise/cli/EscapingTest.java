@@ -18,7 +18,7 @@ class EscapingTest {
                 "compare --remove ID",
                 "check --load ID=9,b=1"
             })
-    void noIdSteersTheTerminal(String verb) {
+    void controlCharactersInIdsAreEscaped(String verb) {
         CommandRun run = CommandRun.atTerminal(
                 (verb + " --nodes ID,b").replace("ID", "a\u001b[2J").split(" ", -1));
         assertThat(run.text() + run.err()).contains("a\\x1b[2J").doesNotContain("\u001b[2J", "\\x1b[0m");

@@ -16,7 +16,7 @@ class ExamplesTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void isReadAndServesKeys(String name) {
+    void exampleParsesAndPlacesKeys(String name) {
         String file = ExampleFiles.path(name);
         CommandRun owner = CommandRun.of("owner", "-t", file, "user:42");
         assertThat(owner.err()).isEmpty();
@@ -27,7 +27,7 @@ class ExamplesTest {
                         .get("method")
                         .asString())
                 .isEqualTo("exact");
-        assertThat(CommandRun.of("plan", file, file).text()).contains("the topologies are alike", "No key moves.");
+        assertThat(CommandRun.of("plan", file, file).text()).contains("the topologies are identical", "No key moves.");
     }
 
     @Test

@@ -9,15 +9,15 @@ import tools.jackson.databind.JsonNode;
 class ExplainCommandTest {
 
     @Test
-    void tellsTheWholeWay() {
+    void showsEveryLookupStep() {
         CommandRun run = CommandRun.of("explain", "-t", ExampleFiles.path("three-zones.yaml"), "user:42");
         assertThat(run.code()).isZero();
         assertThat(run.text())
                 .contains("key       \"user:42\", 7 bytes: 75 73 65 72 3a 34 32")
                 .contains("hash      xxh3_64 = 9fc1e605fa7174aa")
-                .contains("position  0x9fc1e605fa7174aa in a space of 2^64, 62.41 % of the way round")
+                .contains("position  0x9fc1e605fa7174aa in a space of 2^64, 62.41 % of the way around")
                 .contains("rule      it belongs to the first point at or after it")
-                .contains("skipped: its zone comes again after the others")
+                .contains("skipped: zone already used, so other zones come first")
                 .contains("nodes     6 active")
                 .contains("epoch 3, ring");
         assertThat(run.lines())
@@ -40,7 +40,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void aPositionInsteadOfAKey() {
+    void acceptsPositionInsteadOfKey() {
         CommandRun run = CommandRun.of("explain", "-t", ExampleFiles.path("clock-face.yaml"), "--at", "99");
         assertThat(run.text())
                 .contains("walk      12  A  owner  (A point 0)")
@@ -67,8 +67,7 @@ class ExplainCommandTest {
                         "hashed    \"user1000\" (bytes 1 to 8, hash tag {})",
                         "hash      crc16 = 4d73");
         assertThat(text("a{b}").text()).contains("\nhashed    \"b\" (byte 2, hash tag {})\n");
-        assertThat(text("{}user1000").text())
-                .contains("\nhashed    the whole key, which has no part in the hash tag {}\n");
+        assertThat(text("{}user1000").text()).contains("\nhashed    the whole key, because it has no hash tag {}\n");
         assertThat(CommandRun.of("explain", "--nodes", "a", "{b}").text()).doesNotContain("hashed", "tag");
     }
 
@@ -89,7 +88,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void noOwnerIsSaid() {
+    void reportsKeyWithoutOwner() {
         CommandRun run = CommandRun.of("explain", "--nodes", "a=0", "k");
         assertThat(run.text())
                 .contains("no owner: no node has a weight above 0")

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.server.Server;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -79,10 +79,10 @@ class FleetPageTest extends InBrowser {
         Path file = Files.writeString(
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
-        Server server = closed(Server.start(ServerDocument.read(file)));
-        url = closed(Admin.start(
+        RouterServer server = closed(RouterServer.start(ServerDocument.read(file)));
+        url = closed(AdminServer.start(
                         AdminOptions.loopback(0),
-                        Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                        AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
                         false))
                 .pageUrl();
         return server.clusters().get(0).listener().address().getPort();
@@ -96,7 +96,7 @@ class FleetPageTest extends InBrowser {
     private static void fill(int port, int keys) throws IOException {
         try (TestClient client = new TestClient(port)) {
             for (int i = 0; i < keys; i += 100) {
-                assertThat(client.ask(IntStream.range(i, i + 100)
+                assertThat(client.call(IntStream.range(i, i + 100)
                                 .mapToObj(key -> " user:" + key + " v")
                                 .collect(Collectors.joining("", "MSET", ""))))
                         .isEqualTo("+OK\r\n");
@@ -140,7 +140,7 @@ class FleetPageTest extends InBrowser {
                 ? List.<String>of()
                 : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
             browser.resize(Integer.parseInt(look.split("-", 2)[0]), 900);
-            browser.prefer(look.split("-", 2)[1], false);
+            browser.emulatePreferences(look.split("-", 2)[1], false);
             assertTidy();
             JsonNode picture = browser.call("Page.captureScreenshot", Map.of("captureBeyondViewport", true));
             Files.write(
@@ -268,7 +268,7 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
-    void replicasStandInAndRefillANode() throws Exception {
+    void showsFailoverAndResync() throws Exception {
         LocalRedis first = closed(LocalRedis.start());
         FaultProxy address = closed(FaultProxy.start(first.port()));
         Path file = Files.writeString(
@@ -287,15 +287,15 @@ class FleetPageTest extends InBrowser {
         browser.type("user:42");
         await(".lookup", "replica");
 
-        address.become(Fault.REFUSING);
+        address.setFault(NetworkFault.REFUSING);
         await(".state h1", "shop-1 is down. Replicas serve.");
         check("failover");
-        address.target(closed(LocalRedis.start()).port());
-        address.become(Fault.slow(Duration.ofMillis(100), 1 << 20));
-        await(".state h1", "shop-1 is being refilled.");
+        address.setTarget(closed(LocalRedis.start()).port());
+        address.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
+        await(".state h1", "shop-1 is resyncing.");
         await(".amount", " of about ");
         check("refill");
-        address.become(Fault.NONE);
+        address.setFault(NetworkFault.NONE);
         await(".state h1", "All is well.");
     }
 
@@ -356,7 +356,7 @@ class FleetPageTest extends InBrowser {
         page.restartAdmin(() -> await(".state h1", "This router does not answer."), null);
         await(".state h1", "lost is down.");
         assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
-        browser.forget();
+        browser.clearPageAndEvents();
     }
 
     @Test
@@ -401,14 +401,14 @@ class FleetPageTest extends InBrowser {
     @Tag("exhaustive")
     void aRedisClusterIsPlannedAndMoved() throws Exception {
         LocalCluster cluster = closed(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
-        String joiner = "127.0.0.1:" + cluster.spare().port();
+        String joiner = "127.0.0.1:" + cluster.startSpare().port();
         fill(serve("topology: '" + cluster.name() + "'"), 3000);
         open("");
         await(".state h1", "All is well.");
         tabTo("input[name=node]");
         browser.type("no address");
         browser.press("Enter");
-        await(".problem", "write the new node as HOST:PORT");
+        await(".problem", "enter the new node as HOST:PORT");
         browser.eval("document.activeElement.select()");
         browser.type(joiner);
         browser.press("Enter");

@@ -2,7 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ class HelpTest {
                 "topology",
                 "up"
             })
-    void everyVerbShowsExamples(String verb) {
+    void everySubcommandShowsExamples(String verb) {
         CommandRun run = CommandRun.of(verb, "--help");
         assertThat(run.code()).isZero();
         assertThat(run.text())
@@ -51,7 +51,7 @@ class HelpTest {
     }
 
     @Test
-    void withoutAVerbTheVerbsAreShown() {
+    void noArgumentsListsSubcommands() {
         assertThat(CommandRun.of().text())
                 .contains(
                         "owner",
@@ -69,7 +69,7 @@ class HelpTest {
     }
 
     @Test
-    void completionIsAScriptThatKnowsVerbsAndOptions() {
+    void completionScriptCoversSubcommandsAndOptions() {
         CommandRun run = CommandRun.of("completion");
         assertThat(run.code()).isZero();
         assertThat(run.text())
@@ -110,7 +110,7 @@ class HelpTest {
     /** A line ends early only where a paragraph does, and no line is broken that is to be copied. */
     @ParameterizedTest
     @MethodSource("helps")
-    void paragraphsAreFilled(int columns, List<String> command) {
+    void paragraphsAreWordWrapped(int columns, List<String> command) {
         List<String> arguments = new ArrayList<>(command);
         arguments.add("--help");
         List<String> lines =
@@ -158,16 +158,14 @@ class HelpTest {
 
     /** What exit code 1 means: no warning alone gives it. */
     @Test
-    void exitCodesAreAsToldInHelp() {
+    void exitCodesMatchHelp() {
         assertThat(String.join(" ", CommandRun.of("--help").lines()))
-                .contains(
-                        "1 a key has no owner, keys move between nodes that did not change, status, check or audit found something, diff a"
-                                + " difference, or import left out what may change owners;");
+                .contains("1 if the command found a problem or a difference");
         CommandRun fewer = CommandRun.of("owner", "--nodes", "a,b", "-n", "3", "k");
-        assertThat(fewer.err()).startsWith("warning: 3 nodes a key were asked for");
+        assertThat(fewer.err()).startsWith("warning: requested 3 nodes per key");
         assertThat(fewer.code()).isZero();
         for (String verb : List.of("owner", "explain", "balance")) {
-            assertThat(CommandRun.of(verb, "--help").text()).contains("Exit code 1 where ");
+            assertThat(CommandRun.of(verb, "--help").text()).contains("Exits with 1 if ");
             List<String> arguments = new ArrayList<>(List.of(verb, "--nodes", "a=0"));
             if (!verb.equals("balance")) {
                 arguments.add("k");
@@ -207,13 +205,13 @@ class HelpTest {
                     .as(example)
                     .hasSize(example.matches(".* import .* --out .*") ? 1 : 0)
                     .allMatch(line -> line.startsWith("wrote the topology of pool "));
-            assertThat(run.code()).as(example).isEqualTo(warns ? Exit.FOUND : Exit.FINE);
+            assertThat(run.code()).as(example).isEqualTo(warns ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK);
         }
     }
 
     /** The list of verbs shows the first line of each description, which is a whole sentence. */
     @Test
-    void theListOfVerbsHasWholeSentences() {
+    void subcommandListHasCompleteSentences() {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())

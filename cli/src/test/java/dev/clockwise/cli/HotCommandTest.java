@@ -79,7 +79,7 @@ class HotCommandTest {
 
     @Test
     @Tag("long")
-    void theDemoNamesItsCelebrityAndTheNearCacheRelievesItsNode() throws Exception {
+    void demoHotKeyIsReportedAndNearCacheRelievesItsNode() throws Exception {
         Process up = start("up --traffic --celebrity --near-cache --port=0 --admin-port=0 --threads=1");
         String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
         CommandRun run;
@@ -93,7 +93,7 @@ class HotCommandTest {
                 "the text says so too",
                 () -> CommandRun.expecting(1, hot)
                         .lines()
-                        .contains("clockwise-traffic:celebrity: mostly read; the near cache answers it"));
+                        .contains("clockwise-traffic:celebrity: mostly reads; served from the near cache"));
         assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 old values, 0 errors");
     }
 
@@ -112,14 +112,14 @@ class HotCommandTest {
             try (TestClient client = new TestClient(Integer.parseInt(port(up, "serving")))) {
                 String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
                 assertThat(CommandRun.expecting(2, hot).err())
-                        .contains("needs its token")
+                        .contains("requires a valid admin token")
                         .hasLineCount(1);
                 Process watch = start(hot + " --watch");
                 BufferedReader out = watch.inputReader(StandardCharsets.UTF_8);
                 String line = "";
-                while (!line.contains("sub-keys")) {
+                while (!line.contains("split it into several keys")) {
                     assertThat(watch.isAlive() || out.ready()).as(line).isTrue();
-                    assertThat(client.ask("INCR a\u001b\u0085\u007fb")).startsWith(":");
+                    assertThat(client.call("INCR a\u001b\u0085\u007fb")).startsWith(":");
                     line = out.ready() ? out.readLine() : line;
                 }
                 assertThat(line).startsWith("a\\x1b\\x85\\x7fb: written often");
@@ -130,8 +130,8 @@ class HotCommandTest {
     @ParameterizedTest
     @CsvSource({
         "hot --admin ftp://127.0.0.1, --admin must be a URL",
-        "up --celebrity, --celebrity needs --traffic",
-        "up -c server.yaml --near-cache, do not go with -c"
+        "up --celebrity, --celebrity requires --traffic",
+        "up -c server.yaml --near-cache, cannot be combined with -c"
     })
     void badInputGetsOneLine(String command, String message) {
         assertThat(CommandRun.expecting(2, command).err()).contains(message).hasLineCount(1);

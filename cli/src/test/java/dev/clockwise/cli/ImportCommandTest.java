@@ -38,7 +38,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void aPoolIsPrintedAndWhatIsLeftOutIsTold() {
+    void printsPoolAndReportsSkippedSettings() {
         CommandRun run = CommandRun.of("import", EXAMPLE, "--pool", "sessions");
         assertThat(run.text()).isEqualTo("""
                         clockwise: 1
@@ -52,13 +52,12 @@ class ImportCommandTest {
                         """);
         assertThat(run.err().lines())
                 .containsExactly(
-                        EXAMPLE
-                                + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
-                                + " twemproxy"
-                                + " places its keys over the others; for a cache, see policy: reroute in docs/server-document.md",
-                        EXAMPLE + ":2: note: left out, and not known to move keys: listen (line 3), redis"
-                                + " (line 11), server_failure_limit (line 9), server_retry_timeout (line 8), timeout"
-                                + " (line 10)");
+                        EXAMPLE + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
+                                + " twemproxy redistributes its keys to the others; for a cache, see policy:"
+                                + " reroute in docs/server-document.md",
+                        EXAMPLE + ":2: note: left out, with no known effect on key placement: listen (line 3),"
+                                + " redis (line 11), server_failure_limit (line 9), server_retry_timeout (line 8),"
+                                + " timeout (line 10)");
         assertThat(run.code()).isEqualTo(1);
     }
 
@@ -74,7 +73,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void racksEndWithAWarning() throws IOException {
+    void racksProduceAWarning() throws IOException {
         CommandRun run = CommandRun.of(
                 "import",
                 file(
@@ -106,10 +105,9 @@ class ImportCommandTest {
     void aHashThatReachesOnePartOfTheRingIsWarnedOf() {
         CommandRun run = CommandRun.of("import", EXAMPLE, "--pool", "pages");
         assertThat(run.err())
-                .contains(EXAMPLE
-                        + ":19: warning: the hash of keys has 32,768 values on a ring of 2^32 positions, so that"
-                        + " \"10.0.1.3:11211\" gets 100.0 % of all keys, not 33.3 %, which leaves none for 2 of 3 servers"
-                        + " (exact): choose a hash as wide as the ring\n");
+                .contains(EXAMPLE + ":19: warning: the key hash has 32,768 values on a ring of 2^32 positions, so"
+                        + " \"10.0.1.3:11211\" gets 100.0 % of all keys, not 33.3 %, which leaves none for 2 of 3"
+                        + " servers (exact): choose a hash as wide as the ring\n");
         assertThat(run.code()).isEqualTo(1);
     }
 
@@ -123,8 +121,7 @@ class ImportCommandTest {
                 configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", "twemproxy");
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         assertThat(run.err())
-                .contains(
-                        ": warning: the hash of keys has 32,768 values on a ring of 2^32 positions, so that " + figure);
+                .contains(": warning: the key hash has 32,768 values on a ring of 2^32 positions, so " + figure);
     }
 
     @Test
@@ -135,14 +132,14 @@ class ImportCommandTest {
             CommandRun run = CommandRun.of("import", file("t.cfg", configuration));
             assertThat(run.code()).as(run.err()).isEqualTo(1);
             assertThat(run.err())
-                    .contains(
-                            ":1: warning: no server of the pool weighs more than 0 here, so that no key has an owner");
+                    .contains(":1: warning: all servers of the pool are imported with weight 0, so no key"
+                            + " has an owner");
         }
     }
 
     /** An upstream without a name is nginx's all the same, and what is missing is reported. */
     @Test
-    void anUpstreamWithoutANameIsToldToLackOne() throws IOException {
+    void upstreamWithoutNameIsReported() throws IOException {
         for (String head : List.of("upstream { hash $key consistent;", "upstream{ hash $key consistent;")) {
             String file = file("up.conf", head, "  server 10.0.0.1:11211;", "}");
             CommandRun run = CommandRun.of("import", file);
@@ -154,13 +151,12 @@ class ImportCommandTest {
     }
 
     @Test
-    void oneSlotThatNobodyServesIsOne() throws IOException {
+    void singleUnassignedSlotIsReportedInSingular() throws IOException {
         String id = "a".repeat(40);
         String file = file("nodes.txt", id + " 127.0.0.1:1@2 myself,master - 0 0 1 connected 0-16382");
         assertThat(CommandRun.of("import", file).err())
-                .isEqualTo(
-                        file + ":1: warning: 1 of 16,384 slots is served by no master (slot 16383): the topology gives"
-                                + " it to the node that ranks first for it\n");
+                .isEqualTo(file + ":1: warning: 1 of 16,384 slots is served by no master (slot 16383): the"
+                        + " topology assigns it by rendezvous hashing\n");
     }
 
     @Test
@@ -224,8 +220,8 @@ class ImportCommandTest {
                                 folder.resolve("p").toString())
                         .err())
                 .isEqualTo("clockwise import: " + alike
-                        + " has pools whose names are alike but for letters that file names"
-                        + " should not have: write each with --pool NAME --out FILE; nothing was written\n");
+                        + " has pools that would get the same file name: import each with --pool NAME --out FILE;"
+                        + " nothing was written\n");
         assertThat(folder.resolve("p")).doesNotExist();
     }
 
@@ -244,15 +240,14 @@ class ImportCommandTest {
         assertThat(run.code()).isZero();
         assertThat(run.text()).contains("twemproxy-ketama");
         assertThat(run.err())
-                .isEqualTo(file
-                        + ":4: note: pool b was left out: distribution: random draws a server for each request, so no"
-                        + " key has one\n" + file + MEMCACHED);
+                .isEqualTo(file + ":4: note: pool b was skipped: distribution: random picks a random server for each"
+                        + " request, so keys have no fixed owner\n" + file + MEMCACHED);
         CommandRun random = CommandRun.of("import", file, "--pool", "b");
         assertThat(random.code()).isEqualTo(2);
         assertThat(random.err())
-                .isEqualTo(
-                        "clockwise import: " + file + ":5:17: pool \"b\" has no topology: distribution: random draws a"
-                                + " server for each request, so no key has one\n");
+                .isEqualTo("clockwise import: " + file
+                        + ":5:17: pool \"b\" has no topology: distribution: random picks a random server"
+                        + " for each request, so keys have no fixed owner\n");
         assertThat(random.text()).isEmpty();
     }
 
@@ -272,21 +267,21 @@ class ImportCommandTest {
         String file = file("t.txt", "# nothing but a comment", "10.0.0.1:6379");
         assertThat(CommandRun.of("import", file, "--format", "haproxy").err())
                 .isEqualTo("clockwise import: " + file
-                        + ":2:1: a configuration of HAProxy must begin with a section such as"
-                        + " backend (was \"10.0.0.1:6379\")\n");
+                        + ":2:1: an HAProxy configuration must start with a section such as backend (was"
+                        + " \"10.0.0.1:6379\")\n");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    import F                          | F has 2 pools, sessions, pages: choose one with --pool NAME, or write each with --all --out DIR
+                    import F                          | F has 2 pools (sessions, pages): select one with --pool NAME, or import all with --all --out DIR
                     import F --pool x                 | F: has no pool "x": it has sessions, pages
-                    import F --all                    | --all writes a file for each pool: name their folder with --out DIR
-                    import F --all --pool pages       | --all and --pool both say which pools: give one of them
+                    import F --all                    | --all writes one file per pool: specify a directory with --out DIR
+                    import F --all --pool pages       | --all and --pool are mutually exclusive
                     import F --format yaml            | --format must be one of redis-nodes, cassandra-ring, nginx, haproxy, mcrouter, envoy, twemproxy (was "yaml")
-                    import F --pool pages --out F     | --out names F, which is read: name another file; nothing was written
+                    import F --pool pages --out F     | --out would overwrite the input file F: specify a different file; nothing was written
                     import missing                    | missing: cannot be read: no such file: check the path
                     """)
-    void oneLineAndExit2(String arguments, String expected) {
+    void invalidInputPrintsOneLineAndExitsWith2(String arguments, String expected) {
         CommandRun run = CommandRun.of(arguments.replace("F", EXAMPLE).split(" +", -1));
         assertThat(run.err()).isEqualTo("clockwise import: " + expected.replace("F", EXAMPLE) + "\n");
         assertThat(run.code()).isEqualTo(2);
@@ -294,11 +289,11 @@ class ImportCommandTest {
     }
 
     @Test
-    void anEmptyNameIsNoDirectory() {
+    void emptyFileNameIsNotTreatedAsDirectory() {
         assertThat(CommandRun.of("import", "").err())
-                .isEqualTo("clockwise import: the name of a file: must not be empty: name one\n");
+                .isEqualTo("clockwise import: the file name: must not be empty: specify a file\n");
         assertThat(CommandRun.of("owner", "-t", "", "key").err())
-                .isEqualTo("clockwise owner: the name of a file: must not be empty: name one\n");
+                .isEqualTo("clockwise owner: the file name: must not be empty: specify a file\n");
     }
 
     @Test
@@ -321,9 +316,8 @@ class ImportCommandTest {
                                 + ":1:1: a document must be plain text (was U+0001): remove it, or write it as \\u0001 in double quotes\n");
         String text = file("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
-                .startsWith(
-                        "clockwise import: " + text + ": looks like no configuration that is known: name its form with"
-                                + " --format, one of redis-nodes, ");
+                .startsWith("clockwise import: " + text
+                        + ": unrecognized configuration format: set --format to one of redis-nodes, ");
     }
 
     @Test
@@ -337,7 +331,7 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1", "0, 0"})
-    void onlyAnotherDatabaseThan0IsWarnedOf(int database, int code) throws IOException {
+    void warnsOnlyAboutNonZeroDatabase(int database, int code) throws IOException {
         CommandRun run = CommandRun.of(
                 "import",
                 file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));

@@ -52,7 +52,7 @@ abstract class InBrowser {
     @AfterEach
     void nothingWentWrong() {
         try {
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.consoleProblems()).isEmpty();
             assertThat(browser.events("Network.requestWillBeSent"))
                     .extracting(event -> event.at("/request/url").asString())
                     .allMatch(url -> url.startsWith("data:") || url.startsWith(home()));

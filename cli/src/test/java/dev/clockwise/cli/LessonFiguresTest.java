@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Share;
 import dev.clockwise.testkit.Peer;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class LessonFiguresTest extends InBrowser {
     }
 
     @Test
-    void everyFigureIsWhatItsCommandPrints() throws Exception {
+    void lessonNumbersMatchCommandOutput() throws Exception {
         Peer.named("curl").require();
         browser.open(page.url());
         playAt(FAST);
@@ -196,7 +196,7 @@ class LessonFiguresTest extends InBrowser {
             browser.press(points == 1 ? "Home" : "ArrowRight");
             rest("--points " + points + " ");
             assertRows();
-            assertThat(text(".core b")).isEqualTo(Wording.count(points));
+            assertThat(text(".core b")).isEqualTo(Formatting.count(points));
             assertThat(texts(".pin")).hasSize(points <= 3 ? 5 * points : 0);
             if (published.containsKey(points)) {
                 assertThat(texts(".figure")).containsAll(published.get(points));
@@ -336,7 +336,7 @@ class LessonFiguresTest extends InBrowser {
             arguments.add(1, "--json");
             CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
             if (command.contains("jump") && run.json().at("/needless/keys").asLong() > 0) {
-                assertThat(run.err()).as(command).contains("the rule jump does not keep them in place");
+                assertThat(run.err()).as(command).contains("the jump placement does not guarantee minimal movement");
             } else {
                 assertThat(run.err()).as(command).isEmpty();
             }

@@ -42,7 +42,7 @@ class LessonPageTest extends InBrowser {
     @CsvSource("1024, 768, dark")
     void everySceneHasItsAddressAndCanBeRead(int width, int height, String scheme) throws IOException {
         browser.resize(width, height);
-        browser.prefer(scheme, false);
+        browser.emulatePreferences(scheme, false);
         Set<String> places = new HashSet<>();
         for (String scene : SCENES) {
             open(scene, 1);
@@ -93,12 +93,12 @@ class LessonPageTest extends InBrowser {
     }
 
     @Test
-    void withLessMotionNothingTravelsAndTheEndIsTheSame() {
+    void reducedMotionSkipsAnimationWithSameResult() {
         for (String scene : SCENES) {
-            browser.prefer("light", false);
+            browser.emulatePreferences("light", false);
             open(scene, 1);
             String end = endOf(scene);
-            browser.prefer("light", true);
+            browser.emulatePreferences("light", true);
             open(scene, 0);
             Set<String> trails = new HashSet<>();
             for (int step = 0; step <= 20; step++) {
@@ -152,7 +152,7 @@ class LessonPageTest extends InBrowser {
 
     @ParameterizedTest
     @CsvSource("390, 664")
-    void theRingIsInSightInALowWindow(int width, int height) {
+    void ringIsVisibleInAShortWindow(int width, int height) {
         browser.resize(width, height);
         for (String scene : SCENES) {
             open(scene, 1);
@@ -167,8 +167,8 @@ class LessonPageTest extends InBrowser {
     @ParameterizedTest
     @CsvSource("844, 390")
     @Tag("exhaustive")
-    void theRingIsInSightInALowAndWideWindow(int width, int height) {
-        theRingIsInSightInALowWindow(width, height);
+    void ringIsVisibleInAShortWideWindow(int width, int height) {
+        ringIsVisibleInAShortWindow(width, height);
     }
 
     @Test
@@ -177,15 +177,15 @@ class LessonPageTest extends InBrowser {
         browser.open(page.url() + "lesson");
         await("dialog[open]");
         assertReadable();
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleProblems()).isEmpty();
         browser.type("wrong");
         browser.press("Enter");
         await("dialog[open] .hint", "refused");
         browser.type(TOKEN);
         browser.press("Enter");
         await("[data-scene=arrival]");
-        assertThat(browser.complaints()).allMatch(line -> line.toString().contains("401"));
-        browser.forget();
+        assertThat(browser.consoleProblems()).allMatch(line -> line.toString().contains("401"));
+        browser.clearPageAndEvents();
         browser.open(page.url());
         await(".fleet");
         assertThat(browser.eval("document.body.innerHTML + location + document.cookie + JSON.stringify(localStorage)")

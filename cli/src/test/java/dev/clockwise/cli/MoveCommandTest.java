@@ -3,9 +3,9 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.RedisServer;
@@ -61,8 +61,8 @@ class MoveCommandTest {
 
     private static String ask(RedisServer server, String command) throws IOException {
         try (TestClient talk = server.connect()) {
-            String reply = talk.ask(command);
-            talk.ask("PING"); // so the pre-flight sees no client of keys, however late the server sees the close
+            String reply = talk.call(command);
+            talk.call("PING"); // so the pre-flight sees no client of keys, however late the server sees the close
             return reply;
         }
     }
@@ -70,9 +70,9 @@ class MoveCommandTest {
     private static void fence(RedisServer server, long version) throws IOException {
         String runId = ask(server, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
         try (TestClient talk = server.connect()) {
-            talk.send("SET", Fence.KEY, Fence.text(version, runId));
+            talk.send("SET", Fence.KEY, Fence.encode(version, runId));
             talk.read();
-            talk.ask("PING");
+            talk.call("PING");
         }
     }
 
@@ -93,11 +93,11 @@ class MoveCommandTest {
     }
 
     @Test
-    void aMachineIsExchangedAndTheKeysComeBackWithWhatWasWritten() throws Exception {
+    void replacingAServerAndReversingKeepsNewWrites() throws Exception {
         assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
         assertThat(answering("yes").text())
                 .contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys")
-                .containsPattern("Their commands were held for [0-9.]+ m?s")
+                .containsPattern("Requests for them were paused for [0-9.]+ m?s")
                 .doesNotContain("no key moves");
         assertThat(file.resolveSibling("t.yaml.version-1")).content().startsWith("# mine");
         assertThat(ask(first, "KEYS k*")).startsWith("*0");
@@ -110,7 +110,7 @@ class MoveCommandTest {
         assertThat(back.json().at("/outcome/keys").asInt()).isEqualTo(100);
         assertThat(back.err()).contains("copying", "switching").doesNotContain("\r", "\u001b");
         assertThat(ask(first, "GET k1")).contains("vw");
-        assertThat(run(0, "topology history").text()).contains("state: holding", "the move has switched");
+        assertThat(run(0, "topology history").text()).contains("state: holding", "the move cut over");
         run(0, "plan --zone a=east --apply");
         assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
     }
@@ -150,7 +150,7 @@ class MoveCommandTest {
     }
 
     @Test
-    void aFenceFromBeforeTheLastMoveIsNoUnfinishedCleanup() throws Exception {
+    void fenceFromEarlierMoveIsNotTreatedAsUnfinishedCleanup() throws Exception {
         run(0, "move --yes " + replace);
         run(0, "move --yes --reverse");
         fence(second, 1);
@@ -158,7 +158,7 @@ class MoveCommandTest {
     }
 
     @Test
-    void aWeightIsAMoveToo() throws IOException {
+    void weightChangeMigratesKeys() throws IOException {
         run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
         run(0, "move --yes --weight a=0");
         assertThat(ask(second, "KEYS k*")).startsWith("*100\r");
@@ -166,7 +166,7 @@ class MoveCommandTest {
     }
 
     @Test
-    void aBigKeyIsNamedWithItsWait() throws IOException {
+    void bigKeyIsReportedWithItsPause() throws IOException {
         ask(first, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
         assertThat(run(1, "move " + replace).text()).containsPattern("HELD ABOUT\nbig +hash +2,100 .* [0-9]+ ms\n");
     }
@@ -189,10 +189,10 @@ class MoveCommandTest {
     }
 
     @Test
-    void theLastVersionsAreRefusedInOneLine() throws IOException {
+    void versionNearOverflowIsRejected() throws IOException {
         Files.writeString(file, document(1, first).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
         assertThat(run(2, "move --yes " + replace).err())
-                .contains("too few versions")
+                .contains("too few version numbers")
                 .hasLineCount(1);
     }
 
@@ -204,7 +204,7 @@ class MoveCommandTest {
     }
 
     @Test
-    void aDeadNewOwnerIsNoReasonToDelete() throws Exception {
+    void originalsAreKeptIfTargetIsDead() throws Exception {
         try (TopologySource source = TopologySource.open(file)) {
             Topology after =
                     TopologyDocument.read(Files.writeString(file.resolveSibling("next.yaml"), document(2, second)));
@@ -220,7 +220,7 @@ class MoveCommandTest {
         second.close();
         assertThat(run(1, "move --cancel --force").err())
                 .contains("the remaining originals are kept", "docs/failures.md")
-                .doesNotContain("to delete them");
+                .doesNotContain("to delete the leftover keys");
         assertThat(ask(first, "GET k1")).contains("v");
     }
 
@@ -252,19 +252,19 @@ class MoveCommandTest {
         fence(second, 2);
         ask(second, "SET k1 copy");
         assertThat(run(0, "topology show").text()).contains("move --cancel");
-        assertThat(run(0, "plan --add b").err()).contains("a move is under way");
+        assertThat(run(0, "plan --add b").err()).contains("a move is in progress");
         for (String other : List.of(
                 "plan --zone a=east --apply",
                 "topology rollback 1 --yes",
                 "topology apply --over 2 " + draft,
                 "move --reverse --yes")) {
-            assertThat(run(2, other).err()).contains("a move is under way", "--cancel");
+            assertThat(run(2, other).err()).contains("a move is in progress", "--cancel");
         }
         assertThat(run(1, "move " + replace).text()).contains("warning (under-way)", "warning (not-empty)");
 
-        assertThat(run(0, "move --cancel").text()).contains("The move is cancelled.", "Deleted 1 leftover key.");
+        assertThat(run(0, "move --cancel").text()).contains("The move was cancelled.", "Deleted 1 leftover key.");
 
-        assertThat(run(0, "move --cancel").text()).startsWith("No move is under way.");
+        assertThat(run(0, "move --cancel").text()).startsWith("No move is in progress.");
         assertThat(run(0, "topology history").text())
                 .contains("the move was cancelled")
                 .doesNotContain("alike");
@@ -282,9 +282,9 @@ class MoveCommandTest {
     void theTopologyDoesNotChangeWhileAMoverDeletes() throws Exception {
         Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
         List<String> refusals = new ArrayList<>();
-        Progress meddling = new Progress() {
+        MoveListener meddling = new MoveListener() {
             @Override
-            public void step(Step step) {
+            public void onStep(Step step) {
                 if (step == Step.REMOVE) {
                     refusals.add(run(2, "topology rollback 1 --yes --force").err());
                     refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + first.port())
@@ -296,7 +296,7 @@ class MoveCommandTest {
                 Mover mover = Mover.open(source, MoveOptions.of("move").withProgress(meddling))) {
             mover.move(source.current().topology(), TopologyDocument.read(draft));
         }
-        assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deletes keys"));
+        assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deleting keys"));
         run(0, "topology rollback 1 --yes");
     }
 
@@ -310,17 +310,17 @@ class MoveCommandTest {
     }
 
     @Test
-    void wrongArgumentsAreToldInOneLine() throws Exception {
+    void invalidArgumentsAreReportedInOneLine() throws Exception {
         Map.of(
-                        "move", "name either",
-                        "move --reverse --add b", "name either",
+                        "move", "specify either",
+                        "move --reverse --add b", "specify either",
                         "move --reverse", "no move to reverse",
                         "move --add b", "--address b=redis://HOST:PORT",
-                        "move --replace a=embedded", "no up of yours",
+                        "move --replace a=embedded", "no local clockwise up",
                         "move --replace a=ftp://u:secret@h", "address",
                         "move --replace a", "--replace must be",
-                        "move --remove a", "no node of positive weight",
-                        "move --reverse --throttle 5", "with its unit")
+                        "move --remove a", "no node has a positive weight",
+                        "move --reverse --throttle 5", "with a unit")
                 .forEach((line, error) -> assertThat(run(2, line).err())
                         .hasLineCount(1)
                         .contains(error)

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.Presence;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -75,12 +75,12 @@ class MoveReplicasTest {
             assertThat(site.revision().replication()).isEmpty();
             assertThat(site.run(2, "move --yes --reverse").text()).contains("clockwise move --replicas 2");
             assertThat(site.run(0, "topology history").text())
-                    .contains("routers store 2 copies", "replication has ended");
+                    .contains("routers store 2 copies", "replication was disabled");
         }
     }
 
     @Test
-    void aDocumentThatLeavesOutTheReplicasDoesNotEndThem() throws Exception {
+    void documentWithoutReplicasDoesNotDisableReplication() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 3, 2)) {
             site.run(0, "move --replicas 2 --yes");
             Revision present = site.revision();
@@ -102,7 +102,7 @@ class MoveReplicasTest {
     }
 
     @Test
-    void theWayBackFromTheFirstMoveEndsReplication() throws Exception {
+    void reversingTheFirstMoveDisablesReplication() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 2)) {
             site.run(0, "move --replicas 2 --yes");
             site.run(0, "move --reverse --yes");
@@ -131,16 +131,16 @@ class MoveReplicasTest {
             site.assertCopies(2);
 
             kill(site, "--remove c", Step.REMOVE, topology -> topology.minus("c"));
-            assertThat(site.run(0, "move --remove c --yes").err()).contains("has switched already");
+            assertThat(site.run(0, "move --remove c --yes").err()).contains("has already cut over");
             site.assertCopies(2);
         }
     }
 
     /** The mover does not catch an error, so it leaves all as it is. */
     private static void kill(ReplicatedSite site, String change, Step last, UnaryOperator<Topology> after) {
-        Progress dying = new Progress() {
+        MoveListener dying = new MoveListener() {
             @Override
-            public void step(Step step) {
+            public void onStep(Step step) {
                 if (step == last) {
                     throw new AssertionError("killed");
                 }
@@ -157,7 +157,7 @@ class MoveReplicasTest {
 
     @Test
     @Tag("long")
-    void deadNodesAreReplacedAndRemovedWithoutBeingAsked() throws Exception {
+    void deadNodesAreReplacedAndRemovedWithoutContactingThem() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 4, 1)) {
             site.startRouter();
             assertThat(findings(site.run(0, "move --replicas 2 --yes --json"))).containsOnly("warning memory");
@@ -239,7 +239,7 @@ class MoveReplicasTest {
     }
 
     @Test
-    void thePreflightKnowsWhatReplicationNeeds() throws Exception {
+    void preflightChecksReplicationRequirements() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1);
                 TestClient router = site.connect("a")) {
             site.at(site.holders("large").get(0), "SETRANGE large 2000000 x");
@@ -251,9 +251,9 @@ class MoveReplicasTest {
             }
             Revision before = site.revision();
             String role =
-                    Presence.role(before.topology(), before.topology().nodes().get(0));
-            router.ask("CLIENT SETNAME "
-                    + new Presence("old/0123abcd", role, before.version(), 0, "", false, false).name());
+                    Presence.roleOf(before.topology(), before.topology().nodes().get(0));
+            router.call("CLIENT SETNAME "
+                    + new Presence("old/0123abcd", role, before.version(), 0, "", false, false).toClientName());
 
             CommandRun run = site.run(2, "move --replicas 3 --zone a=east,b=east --yes --json");
 

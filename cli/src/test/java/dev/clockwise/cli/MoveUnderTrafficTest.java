@@ -114,7 +114,7 @@ class MoveUnderTrafficTest {
     }
 
     @Test
-    void theFiveLinesOfTheReadmeMissNothingAndNeitherDoesCtrlC() throws Exception {
+    void readmeDemoHasNoMissesEvenAfterCtrlC() throws Exception {
         List<String> lines = block("README.md", "./clockwise up --traffic");
         assertThat(lines).hasSize(5);
         Process up = start(lines.get(0) + QUIETLY);
@@ -135,7 +135,7 @@ class MoveUnderTrafficTest {
                         .start()
                         .waitFor())
                 .isZero();
-        assertThat(rest(slow, 130)).contains("The move is cancelled.").doesNotContain("warning");
+        assertThat(rest(slow, 130)).contains("The move was cancelled.").doesNotContain("warning");
         assertThat(TopologyDocument.readRevision(Path.of(file)))
                 .returns(before, Revision::topology)
                 .returns(Revision.State.PLAIN, Revision::state);
@@ -179,7 +179,7 @@ class MoveUnderTrafficTest {
             assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);
             try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
-                    assertThat(client.ask("GET " + key)).endsWith("\n" + key + "\r\n");
+                    assertThat(client.call("GET " + key)).endsWith("\n" + key + "\r\n");
                 }
             }
             assertThat(CommandRun.of(
@@ -218,7 +218,7 @@ class MoveUnderTrafficTest {
                     List.of("-c", pool.toString(), "-a", "127.0.0.1", "-s", "" + FreePorts.take()));
             try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
-                    assertThat(client.ask("SET " + key + " " + key)).startsWith("+OK");
+                    assertThat(client.call("SET " + key + " " + key)).startsWith("+OK");
                 }
             }
         }

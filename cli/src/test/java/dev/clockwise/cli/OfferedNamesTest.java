@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -54,7 +54,7 @@ class OfferedNamesTest {
     }
 
     @Test
-    void noVerbOrFlagIsGone() throws IOException {
+    void noSubcommandOrFlagWasRemoved() throws IOException {
         addHelp("");
         assertThat(Files.readAllLines(SNAPSHOT))
                 .filteredOn(name -> name.matches("(verb|flag) .*"))
@@ -64,7 +64,7 @@ class OfferedNamesTest {
 
     @Test
     @Tag("long")
-    void noNameIsGoneAndEachNewOneIsRecorded(@TempDir Path folder) throws Exception {
+    void publicNamesMatchTheRecordedList(@TempDir Path folder) throws Exception {
         addHelp("");
         String keys = ExampleFiles.keys(folder);
         for (String command : List.of(
@@ -156,7 +156,7 @@ class OfferedNamesTest {
                             Node.of("a").withAddress("127.0.0.1:" + a.port()),
                             Node.of("b").withAddress("127.0.0.1:" + b.port()))
                     .withReplicas(2);
-            Revision replicated = EmptyServers.replicated(Revision.of(topology));
+            Revision replicated = ReplicationBootstrap.initialize(Revision.of(topology));
             addAdmin(Files.writeString(file, TopologyDocument.write(replicated, DocumentFormat.YAML)));
         }
     }
@@ -169,11 +169,12 @@ class OfferedNamesTest {
                 .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown());
         try (TopologySource source = TopologySource.open(file);
                 RedisListener listener = RedisListener.start(source, options);
-                Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"), false);
+                AdminServer admin =
+                        AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false);
                 TestClient client = new TestClient(listener.address().getPort())) {
-            client.ask("SET k v");
+            client.call("SET k v");
             for (int i = 0; i < 500; i++) { // at least three samples, so that /hot lists the key
-                client.ask("GET k");
+                client.call("GET k");
             }
             addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
             addJson("hot --admin " + admin.url());
@@ -181,7 +182,7 @@ class OfferedNamesTest {
             CompletableFuture<?> measured = CompletableFuture.runAsync(
                     () -> addJson("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
             while (!measured.isDone()) {
-                client.ask("GET k");
+                client.call("GET k");
             }
             measured.join();
             matches(" (/[a-z/]*)", get(admin, "/none"))
@@ -195,7 +196,7 @@ class OfferedNamesTest {
         }
     }
 
-    private static String get(Admin admin, String route) throws IOException, InterruptedException {
+    private static String get(AdminServer admin, String route) throws IOException, InterruptedException {
         return HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(admin.url() + route)).build(),

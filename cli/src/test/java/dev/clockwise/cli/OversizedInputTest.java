@@ -64,7 +64,7 @@ class OversizedInputTest {
 
     @Test
     @Tag("exhaustive")
-    void tooManyNodes() throws Exception {
+    void rejectsTooManyNodes() throws Exception {
         String json = write(
                 "t.json",
                 "{\"clockwise\":1,\"nodes\":[",
@@ -78,12 +78,12 @@ class OversizedInputTest {
                 i -> " - id: p" + i + "\r\n",
                 "");
         assertThat(run(2, "owner", "-t", json, "k")).contains("at most 1000000 nodes");
-        assertThat(run(2, "owner", "-t", yaml, "k")).contains(":1000005:4: a topology has at most 1000000 nodes");
+        assertThat(run(2, "owner", "-t", yaml, "k")).contains(":1000005:4: a topology may have at most 1000000 nodes");
     }
 
     @Test
     @Tag("exhaustive")
-    void tooManyPoints() throws Exception {
+    void rejectsTooManyPoints() throws Exception {
         String points = IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining(","));
         String json = write(
                 "t.json",
@@ -102,20 +102,20 @@ class OversizedInputTest {
     }
 
     @Test
-    void tooManyBytesOnceUnpacked() throws Exception {
+    void rejectsOversizedDecompressedInput() throws Exception {
         String block = "#".repeat(1 << 20);
         String packed = write("t.gz", "", 300, i -> block, "");
         assertThat(run(2, "owner", "-t", packed, "k")).contains("at most 67108864 bytes");
-        assertThat(run(2, "balance", "--nodes", "p", "--keys", packed)).contains("at most 16777216 bytes");
-        assertThat(run(2, "diff", oneNode(), "--owners", packed)).contains("at most 16777216 bytes");
+        assertThat(run(2, "balance", "--nodes", "p", "--keys", packed)).contains("limit of 16777216 bytes");
+        assertThat(run(2, "diff", oneNode(), "--owners", packed)).contains("limit of 16777216 bytes");
     }
 
     @Test
     @Tag("exhaustive")
-    void ownersNeedNoMemoryForEachKey() throws Exception {
+    void ownersFileIsReadInBoundedMemory() throws Exception {
         String owners = write("owners.tsv", "", 6_000_000, i -> "session:of:a:user:" + i + "\tp\n", "");
         assertThat(run(0, "diff", oneNode(), "--owners", owners)).contains("Alike: 6,000,000 keys");
         String swapped = write("swapped.tsv", "", 2_000_000, i -> "p\tkey:" + i + "\n", "");
-        assertThat(run(2, "diff", oneNode(), "--owners", swapped)).contains("at most 10,000 owners");
+        assertThat(run(2, "diff", oneNode(), "--owners", swapped)).contains("more than 10,000 owners");
     }
 }

@@ -21,8 +21,8 @@ final class OwnTemporaryFolder implements BeforeAllCallback, AfterAllCallback {
     public void beforeAll(ExtensionContext context) throws IOException {
         // The JDK reads the property for its own temporary files only once.
         Files.delete(Files.createTempFile("clockwise-", ""));
-        folder = Watchdog.ofFolder("clockwise-tmp-");
-        System.setProperty(PROPERTY, folder.folder().toString());
+        folder = Watchdog.forDirectory("clockwise-tmp-");
+        System.setProperty(PROPERTY, folder.directory().toString());
     }
 
     @Override

@@ -172,7 +172,7 @@ class OwnerCommandTest {
     }
 
     @Test
-    void positionsInsteadOfKeys() {
+    void acceptsPositionsInsteadOfKeys() {
         String clock = ExampleFiles.path("clock-face.yaml");
         assertThat(CommandRun.of("owner", "-t", clock, "--at", "7", "30", "50", "83", "99")
                         .lines())
@@ -187,25 +187,24 @@ class OwnerCommandTest {
     }
 
     @Test
-    void aPersonWhoTypesIsAskedForKeys() {
+    void interactiveStdinWithoutKeysIsAnError() {
         CommandRun run = CommandRun.atTerminal("owner", "--nodes", "a,b");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo(
-                        "clockwise owner: no keys: name them as arguments, or give them on standard input, one a line\n");
+                .isEqualTo("clockwise owner: no keys: pass them as arguments or on standard input, one per line\n");
     }
 
     @Test
-    void aReaderThatWentAwayEndsTheCommandQuietly() {
+    void closedPipeEndsTheCommandSilently() {
         CommandRun run = CommandRun.withBrokenOutput("Broken pipe", "owner", "--nodes", "a", "k");
         assertThat(run.code()).isZero();
         assertThat(run.err()).isEmpty();
     }
 
     @Test
-    void fewerNodesThanAskedForIsSaid() {
+    void warnsIfFewerNodesThanRequested() {
         CommandRun run = CommandRun.of("owner", "--nodes", "a,b", "-n", "9", "k");
-        assertThat(run.err()).isEqualTo("warning: 9 nodes a key were asked for, 2 nodes can be had\n");
+        assertThat(run.err()).isEqualTo("warning: requested 9 nodes per key, but only 2 nodes can be used\n");
         assertThat(run.code()).isZero();
         assertThat(CommandRun.of("owner", "--nodes", "a=0", "k").err())
                 .isEqualTo("warning: no node has a weight above 0, so no key has an owner\n");
@@ -244,7 +243,7 @@ class OwnerCommandTest {
 
     /** So that a coprocess can answer. */
     @Test
-    void answersBeforeItWaitsForMoreKeys() {
+    void flushesOutputBeforeWaitingForInput() {
         String json = "{\"key\":\"k\",\"owner\":\"n\",\"owners\":[\"n\"],\"position\":\"0x"
                 + String.format(Locale.ROOT, "%016x", RING.keyHash().positionAsLong(new byte[] {'k'}, 0, 1)) + "\"}";
         assertThat(seenOf("--points=160")).containsExactly("", "k\tn\n", "k\tn\nk\tn\n");

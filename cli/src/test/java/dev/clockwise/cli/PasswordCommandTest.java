@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.server.front.PasswordHash;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -52,15 +52,15 @@ class PasswordCommandTest {
         CommandRun run = of("\n");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo("clockwise password: a password must have from 1 to 1024 characters (was 0):"
-                        + " choose one of at least 16 at random\n");
+                .isEqualTo("clockwise password: a password must have 1 to 1024 characters (was 0): use at least 16"
+                        + " random characters\n");
     }
 
     @Test
-    void whatIsNoTextIsRefused() {
+    void invalidUtf8IsRejected() {
         CommandRun run = CommandRun.withInput(new byte[] {(byte) 0xff, '\n'}, "password");
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("must be in UTF-8");
+        assertThat(run.err()).contains("must be valid UTF-8");
     }
 
     /** Without the launcher, which reports what is a terminal. */
@@ -68,7 +68,7 @@ class PasswordCommandTest {
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)
     @Tag("long")
-    void whatIsTypedIsAskedForAndHidden() throws Exception {
+    void promptHidesTypedPassword() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();
         Process process = atTerminal("");
         try (BufferedReader screen = process.inputReader(StandardCharsets.UTF_8);
@@ -90,14 +90,13 @@ class PasswordCommandTest {
     @Test
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)
-    void whatCannotBeHiddenIsNotRead() throws Exception {
+    void failsIfTypedInputCannotBeHidden() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();
         Process process = atTerminal(" >" + folder.resolve("hash"));
         try (BufferedReader screen = process.inputReader(StandardCharsets.UTF_8)) {
             assertThat(until(screen, null))
-                    .contains("clockwise password: what is typed cannot be hidden unless standard output is the"
-                            + " terminal too (was not)");
-            assertThat(process.waitFor()).isEqualTo(Exit.FAULT);
+                    .contains("clockwise password: cannot hide typed input while standard output is redirected");
+            assertThat(process.waitFor()).isEqualTo(ExitCodes.ERROR);
         } finally {
             process.destroyForcibly();
         }
@@ -131,7 +130,7 @@ class PasswordCommandTest {
     }
 
     @Test
-    void isNeverAnArgument() {
+    void passwordArgumentIsRejected() {
         CommandRun run = CommandRun.of("password", "hunter2");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.out()).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,13 +43,13 @@ class PlanApplyTest {
     }
 
     private static void assertRefused(CommandRun run, String why) {
-        assertThat(run.code()).isEqualTo(Exit.FAULT);
+        assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).hasLineCount(1).contains(why);
     }
 
     @Test
-    void theFileGetsTheNextEpochAndKeepsItsRights() throws IOException {
+    void applyIncrementsEpochAndKeepsPermissions() throws IOException {
         Path file = Files.setPosixFilePermissions(file(TWO), PosixFilePermissions.fromString("rw-r-----"));
         Topology before = TopologyDocument.read(file);
         CommandRun run = apply("-t " + file + " --add c");
@@ -61,25 +61,26 @@ class PlanApplyTest {
     }
 
     @Test
-    void theCopyReplacesNoOtherFile() throws IOException {
+    void backupNeverOverwritesAFile() throws IOException {
         Path other = Files.writeString(folder.resolve("other"), "precious");
         Files.createSymbolicLink(folder.resolve("t.yaml.version-4"), other);
         CommandRun run = apply("-t " + file("# secret\n" + TWO) + " --add c");
         assertThat(other).hasContent("precious");
-        assertThat(Path.of(
-                        run.text().replaceFirst("(?s).*the old text is in ", "").strip()))
+        assertThat(Path.of(run.text()
+                        .replaceFirst("(?s).*the previous file is saved as ", "")
+                        .strip()))
                 .hasContent("# secret\n" + TWO);
     }
 
     @Test
-    void theLockFollowsNoLink() throws IOException {
+    void lockFileDoesNotFollowSymlinks() throws IOException {
         Files.createSymbolicLink(folder.resolve(".t.yaml.lock"), folder.resolve("other"));
         assertRefused(apply("-t " + file(TWO) + " --add c"), ".t.yaml.lock");
         assertThat(folder.resolve("other")).doesNotExist();
     }
 
     @Test
-    void aWeightThatJumpIgnoresIsTold() throws IOException {
+    void notesThatJumpIgnoresWeights() throws IOException {
         assertThat(apply("-t " + file(TWO + "placement: { type: jump }") + " --weight a=3")
                         .text())
                 .contains("jump ignores weights");
@@ -89,7 +90,7 @@ class PlanApplyTest {
     void commentsSurviveInAHiddenCopy() throws IOException {
         Path old = folder.resolve("t.yaml.version-4");
         assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text())
-                .contains("the old text is in " + old);
+                .contains("the previous file is saved as " + old);
         assertThat(old).hasContent("# call Ana first\n" + TWO);
         assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
@@ -107,7 +108,7 @@ class PlanApplyTest {
     void aWarningNeedsForce() throws IOException {
         Path file = file(MODULO);
         CommandRun run = apply("-t " + file + " --add c");
-        assertThat(run.code()).isEqualTo(Exit.FOUND);
+        assertThat(run.code()).isEqualTo(ExitCodes.PROBLEM_FOUND);
         assertThat(run.err()).contains("not applied", "--force");
         assertThat(file).hasContent(MODULO);
         assertThat(apply("-t " + file + " --add c --force").code()).isZero();
@@ -115,12 +116,12 @@ class PlanApplyTest {
     }
 
     @Test
-    void whatCannotBeAppliedIsRefused() throws IOException {
+    void invalidApplyIsRejected() throws IOException {
         Path file = file(TWO);
-        assertRefused(apply("--nodes a --add b"), "(was --nodes)");
-        assertRefused(apply("-t " + file + " --remove a --weight b=0 --force"), "none would be left");
+        assertRefused(apply("--nodes a --add b"), "cannot be used with --nodes");
+        assertRefused(apply("-t " + file + " --remove a --weight b=0 --force"), "would leave no node");
         assertRefused(apply("-t " + file + " --add c --html " + folder), "it is a directory");
-        assertRefused(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--force"), "goes with --apply");
+        assertRefused(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--force"), "requires --apply");
         Files.createDirectory(folder.resolve(".t.yaml.lock"));
         assertRefused(apply("-t " + file + " --add c"), "cannot be replaced");
         assertThat(file).hasContent(TWO);
@@ -170,7 +171,7 @@ class PlanApplyTest {
         }
         assertThat(CommandRun.withBrokenOutput("Broken pipe", applying("-t " + file(MODULO) + " --add c"))
                         .code())
-                .isEqualTo(Exit.FOUND);
+                .isEqualTo(ExitCodes.PROBLEM_FOUND);
     }
 
     @Test

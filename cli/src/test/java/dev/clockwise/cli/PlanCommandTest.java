@@ -69,15 +69,16 @@ class PlanCommandTest {
 
     /** Programs connect to the id of a node without an address, which is rarely meant where others have one. */
     @Test
-    void aNodeThatJoinsWithoutAnAddressIsTold() throws IOException {
+    void notesNewNodeWithoutAddress() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("before.yaml"), "clockwise: 1\nnodes: [{ id: a, address: 'h:1' }, { id: b }]\n");
         String plan = "plan -t " + file + " --add c --save " + folder.resolve("after.yaml");
         assertThat(CommandRun.of(plan.split(" ", -1)).lines())
-                .contains("  note: c has no address, so programs connect to its id: --address c=ADDRESS gives one");
+                .contains(
+                        "  note: c has no address, so clients will connect to its id: set one with --address c=ADDRESS");
         assertThat(CommandRun.of((plan + " --add d").split(" ", -1)).lines())
-                .contains("  note: c and 1 other node have no address, so programs connect to their ids:"
-                        + " --address c=ADDRESS gives one");
+                .contains("  note: c and 1 other node have no address, so clients will connect to their ids: set"
+                        + " one with --address c=ADDRESS");
         assertThat(CommandRun.of((plan + " --address c=h:3").split(" ", -1)).text())
                 .doesNotContain("note:");
         assertThat(CommandRun.of("plan", "-t", file.toString(), "--add", "c").text())
@@ -114,7 +115,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void publishedFiguresOfAJoin() {
+    void joinMatchesPublishedNumbers() {
         JsonNode plan = homeGrown("--add", "n4");
         assertThat(plan.get("moved").get("keys").asInt()).isEqualTo(21_486);
         assertThat(plan.get("moved").get("ofKeys").asInt()).isEqualTo(100_000);
@@ -126,13 +127,13 @@ class PlanCommandTest {
     }
 
     @Test
-    void publishedFiguresOfALeave() {
+    void leaveMatchesPublishedNumbers() {
         assertThat(flows(homeGrown("--remove", "n2")))
                 .containsExactlyInAnyOrder("n2 n0 9307", "n2 n1 6933", "n2 n3 7820");
     }
 
     @Test
-    void peopleSeeTheIdealAndModuloBeside() {
+    void textShowsIdealAndModuloBaselines() {
         CommandRun run = CommandRun.of(
                 "plan",
                 "-t",
@@ -149,7 +150,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void twoDocuments() {
+    void comparesTwoDocuments() {
         CommandRun run = CommandRun.of(
                 "plan", ExampleFiles.path("four-caches.yaml"), ExampleFiles.path("five-caches.yaml"), "--json");
         JsonNode plan = run.json();
@@ -167,15 +168,14 @@ class PlanCommandTest {
         CommandRun run = CommandRun.of("plan", "-t", modulo.toString(), "--add", "cache-5");
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
-                .isEqualTo(
-                        "warning: 60.0 % of keys move between nodes that did not change (exact): the rule modulo does"
-                                + " not keep them in place\n");
+                .isEqualTo("warning: 60.0 % of keys move between nodes that did not change (exact): the"
+                        + " modulo placement does not guarantee minimal movement\n");
         String fewer =
                 Files.readString(Path.of(ExampleFiles.path("four-caches.yaml"))).replace("160", "100");
         Path changed = Files.writeString(folder.resolve("changed.yaml"), fewer);
         CommandRun rule = CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changed.toString(), "--json");
         assertThat(rule.code()).isEqualTo(1);
-        assertThat(rule.err()).contains("the rule changes");
+        assertThat(rule.err()).contains("the placement rule changes");
         assertThat(rule.json().get("needless").get("share").asDouble()).isPositive();
     }
 
@@ -202,7 +202,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void slotsThatAPlannerEvensAreWarnedOf() throws IOException {
+    void warnsIfPlannerRebalancesUnchangedNodes() throws IOException {
         Path table = Files.writeString(folder.resolve("table.yaml"), """
                 clockwise: 1
                 replicas: 2
@@ -218,8 +218,8 @@ class PlanCommandTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
                 .isEqualTo("wrote the page to " + page
-                        + "\nwarning: 6.2 % of keys move between nodes that did not change (exact): the planner evens what"
-                        + " was not even by weight and zone, in whole slots where there are slots\n");
+                        + "\nwarning: 6.2 % of keys move between nodes that did not change (exact): the planner"
+                        + " also corrects existing imbalance between weights and zones\n");
         assertThat(run.json().get("needless").get("share").asDouble()).isCloseTo(0.0620, within(0.0001));
         assertThat(Files.readString(page))
                 .contains(run.err().lines().toList().get(1), "the planner assigned")
@@ -237,13 +237,13 @@ class PlanCommandTest {
         CommandRun run = CommandRun.of("plan", before.toString(), after.toString());
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
-                .isEqualTo("warning: 66.7 % of keys move between nodes that did not change (exact): the slots that the"
-                        + " documents give them differ\n");
+                .isEqualTo("warning: 66.7 % of keys move between nodes that did not change (exact): the two"
+                        + " documents assign different slots to these nodes\n");
     }
 
     /** Moduli near the size of the space are not independent: whole periods do not fit, and hardly a key moves. */
     @Test
-    void aLongPeriodAsksForKeys() {
+    void longModuloPeriodRequiresKeys() {
         CommandRun run = CommandRun.of("plan", "--nodes", "a=9999,b", "--placement", "modulo", "--add", "c=2");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains("count keys instead, with --keys FILE");
@@ -279,7 +279,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void copiesCreatedKeptAndDropped() {
+    void reportsCopiesCreatedKeptAndDropped() {
         JsonNode copies = CommandRun.of(
                         "plan", "-t", ExampleFiles.path("three-zones.yaml"), "--remove", "store-a1", "--json")
                 .json()
@@ -356,7 +356,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void twoKeyHashesGiveAnExpectation() {
+    void differentKeyHashesGiveExpectedMovement() {
         CommandRun run = CommandRun.of(
                 "plan", ExampleFiles.path("four-caches.yaml"), ExampleFiles.path("home-grown-ring.yaml"), "--json");
         assertThat(run.json().get("moved").get("method").asString()).isEqualTo("expected");
@@ -365,7 +365,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void weightsAndZones() {
+    void changesWeightsAndZones() {
         CommandRun run = CommandRun.of(
                 "plan",
                 "-t",
@@ -387,7 +387,7 @@ class PlanCommandTest {
 
     /** Of two ids that begin an option the longer one is meant; no password is shown. */
     @Test
-    void addresses() throws IOException {
+    void changesAddresses() throws IOException {
         Path saved = folder.resolve("saved.yaml");
         CommandRun run = CommandRun.of(
                 "plan",
@@ -433,10 +433,10 @@ class PlanCommandTest {
     }
 
     @Test
-    void nobodyLeftIsWarnedOf() {
+    void warnsIfNoActiveNodeRemains() {
         CommandRun run = CommandRun.of("plan", "--nodes", "a", "--remove", "a");
         assertThat(run.code()).isEqualTo(1);
-        assertThat(run.err()).isEqualTo("warning: no node of positive weight is left, so no key has an owner\n");
+        assertThat(run.err()).isEqualTo("warning: no node with a positive weight remains, so no key has an owner\n");
     }
 
     @Test
@@ -444,7 +444,7 @@ class PlanCommandTest {
         CommandRun run = CommandRun.of("plan", "-t", ExampleFiles.path("three-zones.yaml"), "--weight", "store-a1=1");
         assertThat(run.code()).isZero();
         assertThat(run.text())
-                .contains("(epoch 3, 6 nodes)", "the topologies are alike")
+                .contains("(epoch 3, 6 nodes)", "the topologies are identical")
                 .doesNotContain("epoch 4");
     }
 
@@ -453,9 +453,8 @@ class PlanCommandTest {
         CommandRun run = CommandRun.of("plan", "--nodes", "a,b", "--add", "c", "--remove", "c");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo(
-                        "clockwise plan: --add and --remove both name node \"c\": name it in one of them, or change it"
-                                + " with --weight, --zone or --address\n");
+                .isEqualTo("clockwise plan: node \"c\" is in both --add and --remove: to modify it, use"
+                        + " --weight, --zone or --address\n");
     }
 
     private String written(String name, String... lines) throws IOException {
@@ -465,7 +464,7 @@ class PlanCommandTest {
 
     /** The same nodes under another rule, of which a hand-made document gives the same plan. */
     @Test
-    void theSameNodesUnderAnotherPlacement() throws IOException {
+    void changesPlacementOfSameNodes() throws IOException {
         String sessions = ExampleFiles.path("sessions.yaml");
         CommandRun run = CommandRun.of("plan", "-t", sessions, "--placement", "rendezvous");
         assertThat(run.err())
@@ -474,10 +473,10 @@ class PlanCommandTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.lines())
                 .startsWith(
-                        sessions + " (epoch 1, 3 nodes) → the same, changed as follows (epoch 2, 3 nodes)",
+                        sessions + " (epoch 1, 3 nodes) → after the change (epoch 2, 3 nodes)",
                         "  the topology: rule twemproxy-ketama → rendezvous",
-                        "  note: name of 3 nodes left out, as rendezvous does not ask for it",
-                        "  note: order of 3 nodes left out, as rendezvous does not ask for it",
+                        "  note: removed the name field from 3 nodes, because rendezvous does not use it",
+                        "  note: removed the order field from 3 nodes, because rendezvous does not use it",
                         "",
                         "62.7 % of keys move (expected)",
                         "")
@@ -505,7 +504,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void anotherPlacementIsPlannedWhereItKeepsItsMap() {
+    void newPlacementWithPlannerGetsItsMap() {
         String adopted = folder.resolve("adopted.yaml").toString();
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
                         .code())
@@ -520,11 +519,12 @@ class PlanCommandTest {
                 CommandRun.of("plan", "-t", ExampleFiles.path("sessions.yaml"), "--placement", "slot-table", "--json");
         assertThat(slots.json().get("after").get("maxOverMean").asDouble()).isBetween(1.0, 1.001);
         CommandRun ring = CommandRun.of("plan", "-t", adopted, "--placement", "ring");
-        assertThat(ring.lines()).contains("  note: points of 3 nodes left out, as ring does not ask for it");
+        assertThat(ring.lines())
+                .contains("  note: removed the points field from 3 nodes, because ring does not use it");
     }
 
     @Test
-    void optionsOfOneTypeAreNamed() throws IOException {
+    void ruleChangeShowsDifferingOptions() throws IOException {
         CommandRun run = CommandRun.of(
                 "plan",
                 "-t",
@@ -535,30 +535,30 @@ class PlanCommandTest {
                 .contains(
                         "  the topology: rule twemproxy-ketama with hashTag: \"{}\" → twemproxy-ketama with hash: md5");
         CommandRun same = CommandRun.of("plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "ring");
-        assertThat(same.lines()).contains("  the topologies are alike");
+        assertThat(same.lines()).contains("  the topologies are identical");
         CommandRun points = CommandRun.of(
                 "plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "{ type: ring, points: 320 }");
         assertThat(points.lines()).contains("  the topology: rule ring with points: 160 → ring with points: 320");
     }
 
     @Test
-    void whatAnotherPlacementMustBeToldIsAskedFor() {
+    void newPlacementReportsMissingNodeFields() {
         String four = ExampleFiles.path("four-caches.yaml");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "nginx-hash")
                         .err())
                 .contains("must have order in a placement by nginx-hash");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "redis-cluster")
                         .err())
-                .isEqualTo(
-                        "clockwise plan: --placement redis-cluster takes slots that the nodes name, and the plan has none"
-                                + " to give: use a file that has them, or a placement that is planned, such as slot-table\n");
+                .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"
+                        + " and they cannot be generated: use a file that lists them, or a placement that"
+                        + " assigns them automatically, such as slot-table\n");
         assertThat(CommandRun.of("plan", four, four, "--placement", "ring").err())
-                .startsWith("clockwise plan: name either two documents");
+                .startsWith("clockwise plan: specify either two documents");
     }
 
     /** Slots are slots, whatever the rule is called; and a node has the address that people know. */
     @Test
-    void aMasterIsRemovedByItsAddressAndSlotsAreSlots() throws IOException {
+    void primaryCanBeRemovedByAddress() throws IOException {
         String cluster = written(
                 "cluster.yaml",
                 "clockwise: 1",
@@ -577,8 +577,7 @@ class PlanCommandTest {
                 "clockwise: 1",
                 "nodes: [{ id: a, address: \"h:1\" }, { id: b, address: \"h:1\" }, { id: c, address: \"redis://h:2\" }]");
         assertThat(CommandRun.of("plan", "-t", twice, "--remove", "h:1").err())
-                .isEqualTo(
-                        "clockwise plan: --remove names node \"h:1\", which is not in the topology: name one that is\n");
+                .isEqualTo("clockwise plan: --remove: node \"h:1\" is not in the topology\n");
         assertThat(CommandRun.of("plan", "-t", twice, "--remove", "h:2").lines())
                 .contains("  c left");
     }
@@ -597,6 +596,6 @@ class PlanCommandTest {
                 "nodes: [{ id: a, server: \"10.0.0.1\" }, { id: b, server: \"10.0.0.3\" }]");
         assertThat(CommandRun.of("plan", first, second).lines())
                 .contains("  b: server 10.0.0.2 → 10.0.0.3")
-                .doesNotContain("  the topologies are alike");
+                .doesNotContain("  the topologies are identical");
     }
 }

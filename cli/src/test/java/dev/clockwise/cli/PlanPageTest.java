@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -44,7 +44,7 @@ class PlanPageTest extends InBrowser {
                 CommandRun.of(Stream.concat(Stream.of("plan", "--html", file().toString()), Stream.of(arguments))
                         .map(word -> word.endsWith(".yaml") ? ExampleFiles.path(word) : word)
                         .toArray(String[]::new));
-        assertThat(run.code()).as(run.err()).isNotEqualTo(Exit.FAULT);
+        assertThat(run.code()).as(run.err()).isNotEqualTo(ExitCodes.ERROR);
         browser.open(home() + "?t=1");
         await("table");
         return run;
@@ -81,10 +81,10 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
-    void whatMovesStandsOutInASmallFileThatCanBeRead() throws IOException {
+    void pageIsSmallReadableAndHighlightsMovement() throws IOException {
         for (int width : List.of(1440, 1024, 390)) {
             browser.resize(width, 844);
-            browser.prefer(width == 1024 ? "dark" : "light", width == 390);
+            browser.emulatePreferences(width == 1024 ? "dark" : "light", width == 390);
             assertThat(plan("four-caches.yaml", "five-caches.yaml").text()).contains("125 of 635 arcs touched");
             assertThat(shapes(".arcs:nth-of-type(2) path"))
                     .as("strong arcs before")
@@ -155,7 +155,7 @@ class PlanPageTest extends InBrowser {
         Files.writeString(file(), Files.readString(file()).replace("</body>", "<script>window.obeyed = 1</script>"));
         browser.open(home());
         assertThat(browser.eval("'obeyed' in window").asBoolean()).isFalse();
-        browser.until("the console complains", () -> !browser.complaints().isEmpty());
-        browser.forget();
+        browser.until("the console complains", () -> !browser.consoleProblems().isEmpty());
+        browser.clearPageAndEvents();
     }
 }

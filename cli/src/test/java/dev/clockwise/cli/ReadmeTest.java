@@ -192,7 +192,7 @@ class ReadmeTest {
 
     /** The table of the page: each share is what plan prints of that change. */
     @Test
-    void theTableOfLeavingIsWhatIsPlanned() throws IOException {
+    void migrationTableMatchesPlans() throws IOException {
         String adopted = folder.resolve("adopted.yaml").toString();
         String sessions = ExampleFiles.path("sessions.yaml");
         assertThat(CommandRun.of("adopt", sessions, "--out", adopted).code()).isZero();
@@ -259,7 +259,7 @@ class ReadmeTest {
     }
 
     @Test
-    void theTopologyIsOne() throws IOException {
+    void documentedTopologyIsValid() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("topology.yaml"), blocks("yaml").get(0));
         Topology topology = TopologyDocument.read(file);

@@ -11,9 +11,9 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -83,7 +83,8 @@ class RebalanceCommandTest {
                                 1,
                                 FleetOptions.of(NodeOptions.of("test")))
                         .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
-        Admin admin = own(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"), false));
+        AdminServer admin =
+                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));
         port = listener.address().getPort();
         options = " -t " + file + " --admin " + admin.url() + " --seconds 2";
     }
@@ -137,7 +138,7 @@ class RebalanceCommandTest {
     void aSkewedFleetEndsWithinATenthOfTheExpectedLoad() {
         send(keys(3));
         CommandRun moved = CommandRun.expecting(0, "rebalance" + options + " --move --yes");
-        Matcher load = Pattern.compile("max/mean is ([0-9.]+) \\(measured\\), and ([0-9.]+) afterwards")
+        Matcher load = Pattern.compile("max/mean is ([0-9.]+) now \\(measured\\) and ([0-9.]+) after the change")
                 .matcher(moved.text());
         assertThat(load.find()).as(moved.text()).isTrue();
         assertThat(Double.parseDouble(load.group(1))).isGreaterThan(1.8);
@@ -155,16 +156,18 @@ class RebalanceCommandTest {
         send(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
                 .toList());
         CommandRun run = CommandRun.expecting(1, "rebalance" + options + " --move --yes");
-        assertThat(run.text()).contains("No weight will help: key star alone has", "sub-keys");
+        assertThat(run.text())
+                .contains("Changing weights will not help: key star alone receives", "Split it into several keys");
         assertThat(TopologyDocument.read(file)).isEqualTo(first.topology());
-        assertThat(CommandRun.expecting(1, "check" + options).err()).contains("No weight will help: key star");
+        assertThat(CommandRun.expecting(1, "check" + options).err())
+                .contains("Changing weights will not help: key star");
     }
 
     @Test
     @Tag("long")
     void checkAndPlanTakeTheLoadFromRouters() {
         assertThat(CommandRun.expecting(2, "rebalance" + options).err())
-                .contains("measure under traffic")
+                .contains("measure while more traffic")
                 .hasLineCount(1);
         send(keys(3));
         assertThat(CommandRun.expecting(1, "check" + options).text()).contains("uneven-load", "node \"a\" takes");

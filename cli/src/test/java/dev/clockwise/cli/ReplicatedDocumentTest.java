@@ -68,7 +68,7 @@ class ReplicatedDocumentTest {
     }
 
     @Test
-    void anAddressChangesAndThePresentSectionStays() throws IOException {
+    void addressChangeKeepsReplicationSection() throws IOException {
         run(0, "plan --address a=redis://:secret@127.0.0.1:1 --apply");
         assertSectionKept(7);
         run(0, "topology rollback 5 --yes");
@@ -131,7 +131,7 @@ class ReplicatedDocumentTest {
         Path three = write("three.yaml", Revision.of(7, TOPOLOGY.withReplicas(3)));
         assertThat(CommandRun.expecting(0, "plan " + file + " " + three).text())
                 .contains(
-                        "No key changes its owner.",
+                        "No key changes owner.",
                         "From 2 to 3 copies of each key: 100.0 % created, 200.0 % kept, 0.0 % dropped (exact");
 
         Path drawn = write(
@@ -179,7 +179,7 @@ class ReplicatedDocumentTest {
     }
 
     @Test
-    void checkKnowsTheSection() throws IOException {
+    void checkReportsReplicationFindings() throws IOException {
         String check = "check --accept one-zone,no-headroom,no-load-check,no-hot-key-strategy";
         assertThat(run(1, check).text()).contains("not-in-sync", "since version 6, needs hinted handoff", "1 finding");
         write("t.yaml", calm);

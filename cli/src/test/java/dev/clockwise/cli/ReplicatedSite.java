@@ -8,7 +8,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.server.Server;
+import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -36,7 +36,7 @@ final class ReplicatedSite implements AutoCloseable {
 
     final Path file;
     private final Map<String, RedisServer> servers = new TreeMap<>();
-    private @Nullable Server router;
+    private @Nullable RouterServer router;
 
     ReplicatedSite(Path folder, int nodes, int replicas) throws Exception {
         List<Node> all = new ArrayList<>();
@@ -80,7 +80,7 @@ final class ReplicatedSite implements AutoCloseable {
 
     /** Starts a router, and returns its port. */
     int startRouter() throws IOException {
-        Server started = Server.start(ServerDocument.parse(
+        RouterServer started = RouterServer.start(ServerDocument.parse(
                 "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]\n",
                 file.resolveSibling("server.yaml")));
         router = started;
@@ -97,8 +97,8 @@ final class ReplicatedSite implements AutoCloseable {
     /** Asks a server itself. */
     String at(String id, String command) {
         try (TestClient talk = connect(id)) {
-            String reply = talk.ask(command);
-            talk.ask("PING"); // so the pre-flight sees no client of keys
+            String reply = talk.call(command);
+            talk.call("PING"); // so the pre-flight sees no client of keys
             return reply;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

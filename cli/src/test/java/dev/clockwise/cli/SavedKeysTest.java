@@ -80,7 +80,7 @@ class SavedKeysTest {
 
     @ParameterizedTest
     @EnumSource(SavedForm.class)
-    void everyVerbReadsEveryForm(SavedForm form) throws IOException {
+    void everySubcommandReadsEveryFileFormat(SavedForm form) throws IOException {
         CommandRun owner = run("owner -t RING", form.of(KEYS));
         assertThat(owner.text()).isEqualTo(OWNERS);
         assertThat(owner.err()).isEmpty();
@@ -114,7 +114,7 @@ class SavedKeysTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CR", "CRLF", "GZIP_OF_POWERSHELL", "BLANK_LINES"})
-    void formsHoldAcrossBlocksAndThreads(SavedForm form) throws IOException {
+    void formatsWorkAcrossBlocksAndThreads(SavedForm form) throws IOException {
         String many = keys(80_000);
         String verb = COUNTING_VERBS.get(0);
         CommandRun saved = runOnFile(verb, form.of(many));
@@ -123,7 +123,7 @@ class SavedKeysTest {
     }
 
     @Test
-    void joinedFilesAndLinesOfBlanksAreRead() {
+    void concatenatedFilesAndBlankLinesAreRead() {
         String joined = "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20").replace("café:30", " \t\u00a0\ncafé:30");
         CommandRun owner = run("owner -t RING", joined.replace("\n", "\r\r\n"));
         assertThat(owner.text()).isEqualTo(OWNERS);
@@ -135,14 +135,15 @@ class SavedKeysTest {
                 Arguments.of(KEYS.replaceAll("(?m)^.+$", "\"$0\""), "40 of 40 keys are in quotes"),
                 Arguments.of(KEYS.replaceAll("(?m)^.+$", "'$0'"), "40 of 40 keys are in quotes"),
                 Arguments.of("1) \"k\"\n2) \"l\"\n", "2 of 2 keys are in quotes"),
-                Arguments.of(KEYS.replace(":7\n", ":7 \n"), "a blank at the start or end of 1 of 40 keys"),
-                Arguments.of(KEYS.replace("café:7", "\u00a0café:7"), "a blank at the start or end of 1 of 40 keys"),
+                Arguments.of(KEYS.replace(":7\n", ":7 \n"), "1 of 40 keys have leading or trailing whitespace"),
+                Arguments.of(
+                        KEYS.replace("café:7", "\u00a0café:7"), "1 of 40 keys have leading or trailing whitespace"),
                 Arguments.of(KEYS.replace(":7\n", ":7\r\n"), "1 of 40 lines end with CR"),
-                Arguments.of("k\rl\nm\n", "a CR within its first key"),
-                Arguments.of("k\n\\x3dl\n", "1 of 2 keys have an escape"),
+                Arguments.of("k\rl\nm\n", "the first key contains a CR"),
+                Arguments.of("k\n\\x3dl\n", "1 of 2 keys contain an escape"),
                 Arguments.of("k\nl\nm\nn\no\0\n\0p\n", "2 of 6 keys start or end with a NUL byte"),
                 Arguments.of("k\n\"l,m\"\nn\n", "1 of 3 keys are in quotes"),
-                Arguments.of("k\n\u001b[01;31ml\u001b[m\n", "1 of 2 keys have the colour codes"),
+                Arguments.of("k\n\u001b[01;31ml\u001b[m\n", "1 of 2 keys contain terminal color codes"),
                 Arguments.of("k,\nl,\n", "several columns"),
                 Arguments.of("sep=,\nk\n", "several columns"),
                 Arguments.of("key,hits\nk,1\n", "several columns"),
@@ -166,7 +167,7 @@ class SavedKeysTest {
     }
 
     @Test
-    void aHeaderRowIsNoKeyButALoneWordIs() {
+    void headerRowIsSkippedUnlessItIsTheOnlyLine() {
         assertThat(run("owner -t RING", "\n\"key\"\n" + KEYS).text()).isEqualTo(OWNERS);
         CommandRun alone = run("owner -t RING", "key\n");
         assertThat(alone.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
@@ -208,7 +209,7 @@ class SavedKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"user:david\tnode-old", "video\tlocalhost"})
-    void aFirstRowThatDiffersIsNoHeaderRow(String row) {
+    void differingFirstRowIsNotTreatedAsHeader(String row) {
         assertThat(run("diff RING --owners -", row + "\n" + OWNERS).code()).isOne();
     }
 
@@ -230,20 +231,20 @@ class SavedKeysTest {
         assertThat(run("diff RING --owners -", OWNERS.replace("\n", "\tx\n")).err())
                 .contains("warning: standard input: 40 of 40 lines have more than two columns");
         assertThat(run("diff RING --owners -", OWNERS.replace("\t", " \t")).err())
-                .contains("warning: standard input: a blank at the start or end of 40 of 40 keys");
+                .contains("warning: standard input: 40 of 40 keys have leading or trailing whitespace");
     }
 
     @Test
-    void aFaultNamesItsLineThoughLinesWereSkipped() {
+    void errorLineNumberIncludesSkippedLines() {
         assertThat(run("diff RING --owners -", "key\towner\n\n\nk\tx\n\nl,y\n").err())
-                .contains("standard input, line 6: a line must be KEY, a tab and OWNER");
+                .contains("standard input, line 6: expected KEY, a tab and OWNER");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"owner -t -", "balance -t - --keys -", "diff - -", "diff - --owners -"})
     void standardInputIsReadOnce(String words) throws IOException {
         CommandRun run = run(words, Files.readString(folder.resolve("ring.yaml")));
-        assertThat(run.err()).contains("standard input can be read only once");
+        assertThat(run.err()).contains("standard input cannot be used for both");
         assertThat(run.code()).isEqualTo(2);
     }
 
@@ -255,7 +256,7 @@ class SavedKeysTest {
                 .contains("one encoding");
         CommandRun marked =
                 run("owner -t RING", ("\377\376" + wide + "user:41\nuser:42\nuser:43\n").getBytes(ISO_8859_1));
-        assertThat(marked.err()).contains("is not that to its end");
+        assertThat(marked.err()).contains("invalid in that encoding");
         assertThat(marked.code()).isEqualTo(2);
         assertThat(run("owner -t RING", "\ufeff上海上海上海上海\n".getBytes(UTF_16LE)).text())
                 .startsWith("上海上海上海上海\t");
@@ -263,12 +264,12 @@ class SavedKeysTest {
 
     @Test
     void aDashAsTheOnlyKeyGetsAWarning() {
-        assertThat(run("owner -t RING -", "k\n").err()).contains("is taken as a key");
+        assertThat(run("owner -t RING -", "k\n").err()).contains("is treated as a key");
     }
 
     @Test
-    void standardInputIsNoStore() {
-        assertThat(run("topology history -t -", "").err()).contains("standard input cannot be followed or changed");
+    void standardInputCannotBeUsedAsStore() {
+        assertThat(run("topology history -t -", "").err()).contains("standard input cannot be watched or modified");
     }
 
     @Test

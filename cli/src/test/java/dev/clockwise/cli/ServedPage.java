@@ -4,10 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.server.Server;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -27,8 +27,8 @@ final class ServedPage implements AutoCloseable {
 
     private final List<LocalRedis> running = new ArrayList<>();
     private final Path topology;
-    private final Server server;
-    private Admin admin;
+    private final RouterServer server;
+    private AdminServer admin;
     private int epoch;
 
     ServedPage(Path folder) throws IOException, InterruptedException {
@@ -38,19 +38,22 @@ final class ServedPage implements AutoCloseable {
         topology = folder.resolve("cache.yaml");
         serve(NODES);
         Files.writeString(folder.resolve("other.yaml"), "clockwise: 1\nnodes: [{ id: lost, address: '127.0.0.1:1' }]");
-        server = Server.start(ServerDocument.read(Files.writeString(folder.resolve("server.yaml"), """
+        server = RouterServer.start(ServerDocument.read(Files.writeString(folder.resolve("server.yaml"), """
                 clockwise: 1
                 threads: 1
                 clusters:
                   - { name: cache, listen: 127.0.0.1:0, topology: cache.yaml }
                   - { name: other, listen: 127.0.0.1:0, topology: other.yaml }
                 """)));
-        admin = Admin.start(AdminOptions.loopback(0), served(), true);
+        admin = AdminServer.start(AdminOptions.loopback(0), served(), true);
     }
 
-    private Served served() {
-        return Served.by(
-                server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1");
+    private AdminContext served() {
+        return AdminContext.of(
+                server.clusters().stream()
+                        .map(RouterServer.RunningCluster::listener)
+                        .toList(),
+                "1");
     }
 
     /** Replaces the nodes of the cluster "cache". They share four servers. */
@@ -84,7 +87,7 @@ final class ServedPage implements AutoCloseable {
         AdminOptions options = new AdminOptions(admin.address(), token, null);
         admin.close();
         meanwhile.run();
-        admin = Admin.start(options, served(), false);
+        admin = AdminServer.start(options, served(), false);
     }
 
     LocalRedis server(int number) {

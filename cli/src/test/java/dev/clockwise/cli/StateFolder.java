@@ -16,8 +16,8 @@ final class StateFolder implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        folder = Watchdog.ofFolder("clockwise-home-");
-        System.setProperty("user.home", folder.folder().toString());
+        folder = Watchdog.forDirectory("clockwise-home-");
+        System.setProperty("user.home", folder.directory().toString());
     }
 
     @Override

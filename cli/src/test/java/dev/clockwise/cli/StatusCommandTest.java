@@ -79,7 +79,7 @@ class StatusCommandTest {
     void statusShowsNodesAMoveAndTheRemedyForACrash() throws Exception {
         RedisServer a = resources.add(RedisServer.start("--maxmemory", "64mb"));
         RedisServer b = resources.add(RedisServer.start());
-        resources.add(a.connect()).ask("MSET x 1 y 2 z 3");
+        resources.add(a.connect()).call("MSET x 1 y 2 z 3");
         Path file = writeTopology(a, b);
         Process up = up("shop.yaml");
         await().untilAsserted(() -> assertThat(CommandRun.expecting(0, "status").text())
@@ -106,8 +106,8 @@ class StatusCommandTest {
                 TopologyDocument.write(present.thenCopying(present.topology().minus("b")), DocumentFormat.YAML));
         awaitLine(watch, "move: step copy");
         up.toHandle().destroy();
-        awaitLine(watch, "could not ask");
-        awaitLine(watch, "could not ask");
+        awaitLine(watch, "could not query");
+        awaitLine(watch, "could not query");
     }
 
     @Test
@@ -148,7 +148,7 @@ class StatusCommandTest {
         Files.writeString(folder.resolve("password"), "s3cret");
         up(cluster.name() + "?password-file=password");
         assertThat(CommandRun.expecting(2, "check").err()).contains("several topologies", "shop.yaml", cluster.name());
-        assertThat(CommandRun.expecting(2, "hot").err()).contains("name one with --admin");
+        assertThat(CommandRun.expecting(2, "hot").err()).contains("select one with --admin");
         assertThat(CommandRun.expecting(0, "status").text())
                 .contains("(standalone", "(cluster")
                 .doesNotContain("s3cret");
@@ -159,9 +159,9 @@ class StatusCommandTest {
                                 .contains(":" + cluster.primaries().get(0).port()));
         TestClient node =
                 resources.add(new TestClient(cluster.primaries().get(0).port()));
-        node.ask("AUTH s3cret");
-        node.ask(
-                "CLUSTER DELSLOTS " + node.ask("CLUSTER KEYSLOT k").substring(1).strip());
+        node.call("AUTH s3cret");
+        node.call("CLUSTER DELSLOTS "
+                + node.call("CLUSTER KEYSLOT k").substring(1).strip());
         assertThat(CommandRun.of("owner", "k").text()).contains("unassigned");
         assertThat(CommandRun.expecting(1, "check").text()).contains("uncovered-slots");
     }

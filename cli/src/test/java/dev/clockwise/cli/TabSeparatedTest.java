@@ -42,14 +42,14 @@ class TabSeparatedTest {
     }
 
     @Test
-    void whatWouldBreakARowOrBeAFormulaIsEscaped() {
+    void separatorsAndFormulasAreEscaped() {
         assertThat(printed("a\tb", "a\nb\r", "=1+1", "@SUM(A1)", "-2|x", "\"=1\"", "a\\x41"))
                 .containsExactly(
                         "a\\x09b", "a\\x0ab\\x0d", "\\x3d1+1", "\\x40SUM(A1)", "\\x2d2|x", "\\x22=1\"", "a\\x5cx41");
     }
 
     @Test
-    void noKeySteersATerminal() {
+    void controlCharactersAreEscapedOnATerminal() {
         for (String mode : List.of("--raw", "--points=160")) {
             CommandRun run = CommandRun.atTerminal("owner", "--nodes", "n", mode, "é\u001b[2J\u009b\u202e");
             assertThat(run.text()).isEqualTo("é\\x1b[2J\\xc2\\x9b\\xe2\\x80\\xae\tn\n");

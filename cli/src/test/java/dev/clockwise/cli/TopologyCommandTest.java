@@ -42,7 +42,7 @@ class TopologyCommandTest {
     }
 
     @Test
-    void aFileFromItsFirstVersionToARollback() throws IOException {
+    void fileSupportsApplyHistoryAndRollback() throws IOException {
         store = folder.resolve("new.yaml").toString();
         fromTheFirstVersionToARollback();
     }
@@ -57,11 +57,11 @@ class TopologyCommandTest {
                 TestClient talk = second.connect()) {
             store = ensemble.name("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
             write("embedded.yaml", EMBEDDED);
-            assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a file");
+            assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a topology file");
             fromTheFirstVersionToARollback();
             assertThat(run(2, "plan -t STORE --address b=embedded --apply --force")
                             .err())
-                    .contains("only in a file");
+                    .contains("only in a topology file");
             for (String command : List.of(
                     "owner -t STORE k",
                     "explain -t STORE k",
@@ -80,7 +80,7 @@ class TopologyCommandTest {
                     0,
                     "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port()
                             + " --address b=127.0.0.1:" + second.port());
-            talk.ask("SET stray 1");
+            talk.call("SET stray 1");
             assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text())
                     .contains("Removed 1 key");
             assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes answered", "No router");
@@ -122,12 +122,11 @@ class TopologyCommandTest {
                         .asString())
                 .isEqualTo("redis://a.example");
         assertThat(Files.readString(folder.resolve("draft.yaml"))).contains(SECRET, "version: 5");
-        assertThat(run(2, "topology rollback -t STORE 9").err())
-                .contains("no version 9 (its oldest is 1, its newest 4)");
+        assertThat(run(2, "topology rollback -t STORE 9").err()).contains("(oldest 1, newest 4)");
     }
 
     @Test
-    void anOldDraftUndoesNoChangeUnlessItsAuthorHasSeenIt() {
+    void staleDraftRequiresOverOption() {
         run(0, "plan -t STORE --add mine --save ~/next.yaml");
         run(0, "plan -t STORE --address b=b.example --apply"); // the epoch stays
         for (String command : List.of(
@@ -144,7 +143,7 @@ class TopologyCommandTest {
     }
 
     @Test
-    void aRollbackAsksAndLosesToAChangeMeanwhile() {
+    void rollbackPromptsAndFailsOnConcurrentChange() {
         run(0, "plan -t STORE --add c --apply");
         assertThat(rollBack("no", () -> {}).code()).isEqualTo(1);
         CommandRun late = rollBack("yes", () -> run(0, "plan -t STORE --add d --apply"));
@@ -154,7 +153,7 @@ class TopologyCommandTest {
     }
 
     @Test
-    void aCorruptStoreStillHasItsHistoryAndIsMendedFromIt() throws IOException {
+    void corruptStoreCanBeRestoredFromHistory() throws IOException {
         run(0, "plan -t STORE --add c --apply");
         Path file = write("store.yaml", "nodes: [");
         assertThat(run(1, "topology history -t STORE").text()).contains("written by hand", "c joined");
@@ -202,7 +201,7 @@ class TopologyCommandTest {
     }
 
     @Test
-    void embeddedIsNoHostName() throws IOException {
+    void embeddedIsNotTreatedAsHostName() throws IOException {
         write("store.yaml", EMBEDDED);
         assertThat(run(0, "plan -t STORE --add b --address b=embedded --ask all --apply")
                         .err())

@@ -27,7 +27,7 @@ class TopologyOptionsTest {
                 "jump",
                 "{ type: slots, bits: 10, capacity: 1.02 }"
             })
-    void nodesInlineUnderAnyPlacement(String placement) {
+    void inlineNodesWorkWithAnyPlacement(String placement) {
         CommandRun run = CommandRun.of("balance", "--nodes", "a,b,c=2", "--placement", placement, "--json");
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
@@ -44,35 +44,34 @@ class TopologyOptionsTest {
     }
 
     @Test
-    void refusals() {
+    void rejectsInvalidOptions() {
         assertThat(refusalOf("rings"))
-                .isEqualTo(
-                        "--placement must be a type or a dialect (was \"rings\"): write ring; docs/choosing.md explains the"
-                                + " types, clockwise dialects the dialects");
+                .isEqualTo("--placement must be a type or a dialect (was \"rings\"): write ring; see"
+                        + " docs/choosing.md for the types, and clockwise dialects for the dialects");
         assertThat(refusalOf("nginx")).contains("(was \"nginx\"): write nginx-consistent or nginx-hash; docs/");
         assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose one; docs/");
         assertThat(refusalOf("{ type: nginx-hash }"))
-                .isEqualTo("--placement: type of placement must be a type of this program's own (was nginx-hash): write"
+                .isEqualTo("--placement: type of placement must be a native placement type (was nginx-hash): write"
                         + " dialect: nginx-hash");
         assertThat(refusalOf("{ dialect: twemproxy-ketam }"))
                 .isEqualTo("--placement: dialect must be the name of a dialect (was twemproxy-ketam): write"
                         + " twemproxy-ketama");
         assertThat(refusalOf("{ dialect: best-of-all }"))
-                .isEqualTo(
-                        "--placement: dialect must be the name of a dialect (was best-of-all): choose one of those that"
-                                + " clockwise dialects lists");
+                .isEqualTo("--placement: dialect must be the name of a dialect (was best-of-all): run"
+                        + " clockwise dialects to list them");
         assertThat(CommandRun.of("balance", "--nodes", "a", "--points", "3", "--placement", "ring")
                         .err())
-                .isEqualTo("clockwise balance: --points and --placement both say how nodes are placed: give one, as"
-                        + " --placement \"{ type: ring, points: 3 }\"\n");
+                .isEqualTo("clockwise balance: --points and --placement are mutually exclusive: use --placement \"{"
+                        + " type: ring, points: 3 }\"\n");
         assertThat(CommandRun.of("balance", "-t", ExampleFiles.path("modulo.yaml"), "--placement", "ring")
                         .err())
-                .isEqualTo("clockwise balance: --placement goes with --nodes: in a file, set placement\n");
+                .isEqualTo(
+                        "clockwise balance: --placement requires --nodes: in a topology file, set the placement field\n");
     }
 
     /** Listed as b, a: the order in which they were given decides, not that of their ids. */
     @Test
-    void nodesHaveTheirPlaceInTheListWhereADialectAsksForIt() {
+    void inlineNodesGetListOrderIfDialectNeedsIt() {
         for (String placement : List.of("libmemcached-modula", "{ dialect: libmemcached-modula }")) {
             CommandRun run = CommandRun.of(
                     "owner", "--nodes", "b:11211,a:11211", "--placement", placement, "--json", "key1", "key2", "key3");
@@ -93,50 +92,52 @@ class TopologyOptionsTest {
         assertThat(run.json().get("after").get("nodes")).hasToString("4");
         CommandRun compared = CommandRun.of("compare", "--nodes", "p2,p1,p0", "--placement", "kafka");
         assertThat(compared.code()).isZero();
-        assertThat(compared.text()).doesNotContain("takes no joiner");
+        assertThat(compared.text()).doesNotContain("cannot add a node");
     }
 
     /** What the nodes of another system hold is nothing that a planner could know. */
     @ParameterizedTest
     @ValueSource(strings = {"redis-cluster", "npm-cluster-key-slot", "hazelcast"})
-    void slotsOfADialectOnlyAFileNames(String dialect) {
+    void dialectWithExplicitSlotsRequiresAFile(String dialect) {
         assertThat(refusalOf(dialect))
-                .isEqualTo("--placement " + dialect + " takes slots that the nodes name, and --nodes names none: use a"
-                        + " file that has them, or a placement that is planned, such as slot-table");
+                .isEqualTo("--placement " + dialect
+                        + " requires each node to list its slots, and --nodes cannot provide them: use a file that"
+                        + " lists them, or a placement that assigns them automatically, such as slot-table");
     }
 
     @Test
-    void tokensOfADialectOnlyAFileNames() {
+    void dialectWithExplicitTokensRequiresAFile() {
         assertThat(refusalOf("cassandra-murmur3"))
-                .startsWith("--placement cassandra-murmur3 takes tokens that the nodes name, and --nodes names none:");
+                .startsWith("--placement cassandra-murmur3 requires each node to list its tokens, and --nodes cannot"
+                        + " provide them:");
     }
 
     @Test
-    void theAttributeThatALabelAsksForIsNamed() {
+    void missingLabelAttributeIsReported() {
         CommandRun run = CommandRun.of("owner", "--nodes", "a,b", "--placement", "spymemcached-ketama", "k");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo(
-                        "clockwise owner: node \"a\" has no {socket:bare}, which the label \"{socket:bare}-{i}\" asks"
-                                + " for: give it the attribute socket, which Java's InetSocketAddress.toString() gives, as in"
-                                + " cache1.example.com/10.0.0.1:11211; nothing was built\n");
+                .isEqualTo("clockwise owner: node \"a\" has no {socket:bare}, which the label"
+                        + " \"{socket:bare}-{i}\" requires: give it the attribute socket in the format of"
+                        + " Java's InetSocketAddress.toString(), as in cache1.example.com/10.0.0.1:11211;"
+                        + " nothing was built\n");
     }
 
     /** A configuration of another system is distinguished from a document. */
     @ParameterizedTest
     @ValueSource(strings = {"owner", "adopt"})
-    void aConfigurationIsImportedFirst(String verb) {
+    void foreignConfigurationSuggestsImport(String verb) {
         String file = ExampleFiles.path("twemproxy.yml");
         CommandRun run = verb.equals("adopt") ? CommandRun.of(verb, file) : CommandRun.of(verb, "-t", file, "k");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo("clockwise " + verb + ": " + file + " is no topology document but looks like the YAML of"
-                        + " twemproxy (nutcracker): write its document with clockwise import " + file
-                        + " --out FILE first\n");
+                .isEqualTo("clockwise " + verb + ": " + file
+                        + " is not a topology document but looks like a twemproxy (nutcracker) YAML configuration:"
+                        + " convert it first with clockwise import " + file + " --out FILE\n");
     }
 
     @Test
-    void aDocumentWithAFaultIsNoConfiguration(@TempDir Path folder) throws IOException {
+    void invalidTopologyDoesNotSuggestImport(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnode:\n  servers:\n    - a\n");
         assertThat(CommandRun.of("owner", "-t", file.toString(), "k").err())
                 .startsWith("clockwise owner: " + file + ":2:1: unknown field \"node\"");
@@ -165,14 +166,14 @@ class TopologyOptionsTest {
         CommandRun run = CommandRun.of("owner", "--nodes", "a,b", "--placement", placement, "k");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .startsWith("clockwise owner: --placement must be a type, or one mapping in braces (was \"")
-                .endsWith("\"): write it as in slots or \"{ type: slots, bits: 18 }\"\n");
+                .startsWith("clockwise owner: --placement must be a type or a single mapping in braces (was \"")
+                .endsWith("\"): for example slots or \"{ type: slots, bits: 18 }\"\n");
         assertThat(run.err().lines()).hasSize(1);
         assertThat(run.out()).isEmpty();
     }
 
     @Test
-    void bracesAndQuotesWithinAMappingAreItsOwn() {
+    void mappingMayContainBracesAndQuotes() {
         CommandRun run = CommandRun.of(
                 "owner",
                 "--nodes",
@@ -180,19 +181,19 @@ class TopologyOptionsTest {
                 "--placement",
                 "{ type: custom-ring, hash: md5, label: \"{node}}#'{n}\" }",
                 "k");
-        assertThat(run.err()).doesNotContain("one mapping in braces");
+        assertThat(run.err()).doesNotContain("a single mapping in braces");
         CommandRun comment = CommandRun.of("owner", "--nodes", "a,b", "--placement", "{ type: slots # }", "k");
         assertThat(comment.code()).isEqualTo(2);
         assertThat(comment.err()).contains("not valid YAML");
     }
 
     @Test
-    void placementsWhosePointsOnlyAFileNamesAreRefused() {
+    void placementWithExplicitPointsRequiresAFile() {
         CommandRun run = CommandRun.of("balance", "--nodes", "a,b", "--placement", "range");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo(
-                        "clockwise balance: --placement range takes points that the nodes name, and --nodes names none:"
-                                + " use a file that has them, or a placement that is planned, such as tokens\n");
+                .isEqualTo("clockwise balance: --placement range requires each node to list its points, and"
+                        + " --nodes cannot provide them: use a file that lists them, or a placement that"
+                        + " assigns them automatically, such as tokens\n");
     }
 }

@@ -42,7 +42,7 @@ class TypedFlagsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"p, q, r=2", " p ,q,\tr = 2 ", "p,\u00a0q,\r\nr=2\n"})
-    void blanksAroundIdsAreNoPartOfThem(String nodes) {
+    void whitespaceAroundIdsIsIgnored(String nodes) {
         CommandRun run = CommandRun.of("balance", "--json", "--nodes", nodes);
         assertThat(run.err()).isEmpty();
         assertThat(run.text())
@@ -57,7 +57,7 @@ class TypedFlagsTest {
                 CommandRun.of("owner", "--nodes", nodes, "k"),
                 CommandRun.of("plan", "--nodes", "s", "--add", nodes),
                 CommandRun.of("compare", "--nodes", "s", "--add", nodes))) {
-            assertThat(run.err()).contains("ids are separated by commas").hasLineCount(1);
+            assertThat(run.err()).contains("separate ids with commas").hasLineCount(1);
             assertThat(run.code()).isEqualTo(2);
         }
     }
@@ -66,7 +66,7 @@ class TypedFlagsTest {
     void aForgottenCommaAndADecimalCommaAreNamed() {
         assertThat(CommandRun.of("owner", "--nodes", "p, q r", "k").err())
                 .startsWith("warning: --nodes")
-                .contains("\"q r\"", "ids are separated by commas");
+                .contains("\"q r\"", "separate ids with commas");
         assertThat(CommandRun.of("owner", "--nodes", "p=1,5,q", "k").err()).contains("warning: --nodes", "p=1.5");
         CommandRun add = CommandRun.of("plan", "--nodes", "p", "--add", "q=1,5");
         assertThat(add.err()).contains("q=1.5");
@@ -111,10 +111,10 @@ class TypedFlagsTest {
     @Test
     void compareTakesOneJoinerAndOneLeaver() {
         assertThat(CommandRun.of("compare", "--nodes", "p,q", "--add", "r,s").err())
-                .contains("--add must name one node (was 2)");
+                .contains("--add takes exactly one node (was 2)");
         assertThat(CommandRun.of("compare", "--nodes", "p,q,r", "--remove", "p, q")
                         .err())
-                .contains("--remove must name one node (was 2)");
+                .contains("--remove takes exactly one node (was 2)");
     }
 
     @Test
@@ -151,7 +151,7 @@ class TypedFlagsTest {
     }
 
     @Test
-    void anUnknownIdIsNoPartOfTheAddressBeforeIt() throws IOException {
+    void unknownIdIsNotAppendedToPreviousAddress() throws IOException {
         CommandRun run = apply(document("{ id: p }"), "--address", "p=redis://127.0.0.1:1,qq=redis://127.0.0.1:2");
         assertThat(run.err()).contains("\"qq\"");
         assertThat(run.code()).isEqualTo(2);
@@ -160,18 +160,18 @@ class TypedFlagsTest {
     @ParameterizedTest
     @ValueSource(strings = {"'a,b'", "“a,b”", "[a,b]", "\"a\",\"b\""})
     void quotesAndBracketsAroundIdsGetAWarning(String list) {
-        assertThat(CommandRun.of("owner", "--nodes", list, "k").err()).contains("a quote or a bracket");
+        assertThat(CommandRun.of("owner", "--nodes", list, "k").err()).contains("a quote or bracket");
         assertThat(CommandRun.of("owner", "--nodes", "[::1]:1,[::2]", "k").err())
                 .isEmpty();
     }
 
     @Test
     void aListThatTheShellHasSplitIsExplained() {
-        assertThat(CommandRun.of("owner", "--nodes", "a,", "b,", "c").err()).contains("put the list in quotes");
+        assertThat(CommandRun.of("owner", "--nodes", "a,", "b,", "c").err()).contains("quote the list");
     }
 
     @Test
-    void aRefusedAddressIsToldWithItsCause() throws IOException {
+    void rejectedAddressIsReportedWithItsCause() throws IOException {
         CommandRun run = apply(document(ADDRESSED), "--add", "q", "--address", "q=redis://:sec/ret@127.0.0.1:2");
         assertThat(run.err()).contains("%2F").doesNotContain("sec", "ret@");
         assertThat(run.code()).isEqualTo(2);

@@ -2,7 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.local.LocalRedis;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class UpCommandTest {
     private static final Pattern SERVING = Pattern.compile("serving Redis clients on 127\\.0\\.0\\.1:([0-9]+): .*");
 
     private static final Pattern TOPOLOGY =
-            Pattern.compile("topology in (.*): the router follows your edits if you raise epoch and version");
+            Pattern.compile("topology in (.*): to change it, edit the file and increase epoch and version");
 
     @TempDir
     private Path folder = Path.of("");
@@ -98,7 +98,7 @@ class UpCommandTest {
     }
 
     @Test
-    void itServesClientsAndOperatorsUntilItIsTerminated() throws Exception {
+    void servesClientsAndAdminUntilTerminated() throws Exception {
         try (Up up = up("--embedded", "2", "--admin-port", "0")) {
             while (up.get("/ready").statusCode() != 200) {
                 Thread.onSpinWait();
@@ -121,15 +121,14 @@ class UpCommandTest {
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(Files.readString(up.log()).lines())
                     .as("a slow machine may lose a node for a while, but nothing fails")
-                    .allMatch(
-                            line -> line.matches(
-                                    "\\S+Z ((WARN|INFO) node \"node-[12]\" at .*|INFO cluster redis takes no more clients; .*)"))
-                    .anyMatch(line -> line.contains("takes no more clients"));
+                    .allMatch(line -> line.matches(
+                            "\\S+Z ((WARN|INFO) node \"node-[12]\" at .*|INFO cluster redis is" + " draining: .*)"))
+                    .anyMatch(line -> line.contains("is draining"));
         }
     }
 
     @Test
-    void thePageComesFirstAndIsOpened() throws Exception {
+    void pageUrlIsPrintedFirstAndOpened() throws Exception {
         Path browser = Files.writeString(
                 folder.resolve("browser"), "#!/bin/sh\necho \"$1\" >\"$0.new\" && mv \"$0.new\" \"$0.url\"\n");
         assertThat(browser.toFile().setExecutable(true)).isTrue();
@@ -285,16 +284,16 @@ class UpCommandTest {
     }
 
     @Test
-    void aPortForOperatorsThatIsTakenIsTold() throws IOException {
+    void adminPortInUseIsReported() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of(
                     "up", "--port", "0", "--embedded", "1", "--admin-port", Integer.toString(taken.getLocalPort()));
-            assertThat(run.code()).isEqualTo(Exit.FAULT);
+            assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
                     .startsWith("clockwise up: the admin cannot listen on localhost:" + taken.getLocalPort() + " (")
-                    .endsWith("or name another port, 0 for any that is free (--admin-port 0), or --admin-port off;"
-                            + " nothing was started\n")
+                    .endsWith("or choose another port, or 0 for any free one (--admin-port 0), or use --admin-port"
+                            + " off; nothing was started\n")
                     .hasLineCount(1);
         }
     }
@@ -308,18 +307,18 @@ class UpCommandTest {
         "--replicas, 5, was 5 for 4 nodes",
         "--replicas=2, --nodes=127.0.0.1:1, run clockwise move --replicas 2",
         "--replicas=3, --config=server.yaml, run clockwise move --replicas 3",
-        "--open, --admin-port=off, --open needs the admin",
-        "--log, xml, '--log must be text or json (was \"xml\"): give one of them'"
+        "--open, --admin-port=off, --open requires the admin",
+        "--log, xml, '--log must be text or json (was \"xml\")'"
     })
-    void badOptionsAreTold(String option, String value, String told) {
+    void invalidOptionsAreReported(String option, String value, String told) {
         CommandRun run = CommandRun.of("up", option, value);
-        assertThat(run.code()).isEqualTo(Exit.FAULT);
+        assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(run.err()).startsWith("clockwise up: ").contains(told).hasLineCount(1);
     }
 
     /** Users of Redis expect of tags that keys are together; keys without have the nodes that they have elsewhere. */
     @Test
-    void keysWithTheSameTagHaveTheSameOfTheNodesGiven() throws Exception {
+    void inlineNodesColocateKeysWithSameTag() throws Exception {
         try (LocalRedis a = LocalRedis.start();
                 LocalRedis b = LocalRedis.start();
                 LocalRedis c = LocalRedis.start()) {
@@ -354,16 +353,16 @@ class UpCommandTest {
     @Test
     void aPasswordInAnIdIsRefused() {
         CommandRun run = CommandRun.of("up", "--port", "0", "--admin-port", "off", "--nodes", "redis://:s3cret@h:1");
-        assertThat(run.code()).isEqualTo(Exit.FAULT);
-        assertThat(run.err()).contains("ids are shown everywhere").doesNotContain("s3cret");
+        assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(run.err()).contains("ids appear in logs and errors").doesNotContain("s3cret");
     }
 
     @Test
-    void replicasAreSaidNotToBeCarriedOut() throws IOException {
+    void warnsIfReplicasAreSetWithoutReplication() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("t.yaml"), "clockwise: 1\nreplicas: 2\nnodes: [{ id: a, address: \"127.0.0.1:1\" }]\n");
         try (Up up = up("-t", file.toString(), "--admin-port", "off")) {
-            assertThat(Files.readString(up.log())).contains("replicas: 2", "replication has not begun");
+            assertThat(Files.readString(up.log())).contains("replicas: 2", "replication is not enabled");
         }
     }
 

@@ -30,7 +30,7 @@ class UpDescriptorsTest {
     private Path folder = Path.of("");
 
     @Test
-    void nodesTheFileAndHealthKeepTheirDescriptors() throws Exception {
+    void descriptorsAreReservedForNodesTopologyAndHealth() throws Exception {
         try (RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
                 TestClient atSecond = second.connect()) {
@@ -43,21 +43,21 @@ class UpDescriptorsTest {
             assertThat(greedy).hasSizeBetween(20, 200);
             List<String> replies = new ArrayList<>();
             for (TestClient client : greedy) {
-                replies.add(client.ask("WATCH k"));
+                replies.add(client.call("WATCH k"));
             }
             assertThat(replies).contains("+OK\r\n").last().asString().contains("raise ulimit -n");
-            assertThat(ordinary.ask("BLPOP q 0")).contains("raise ulimit -n");
-            assertThat(ordinary.ask("SCRIPT KILL")).contains("raise ulimit -n");
+            assertThat(ordinary.call("BLPOP q 0")).contains("raise ulimit -n");
+            assertThat(ordinary.call("SCRIPT KILL")).contains("raise ulimit -n");
             for (int i = 0; i < 300; i++) {
                 hold(new TestClient(port));
                 hold(new TestClient(admin));
             }
 
             assertThat(health(admin)).startsWith("HTTP/1.1 200");
-            assertThat(atSecond.ask("SET where second")).isEqualTo("+OK\r\n");
+            assertThat(atSecond.call("SET where second")).isEqualTo("+OK\r\n");
             topology(2, second);
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> ordinary.ask("GET where").contains("second"));
+                    .until(() -> ordinary.call("GET where").contains("second"));
 
             for (TestClient client : greedy) {
                 client.close();
@@ -65,7 +65,7 @@ class UpDescriptorsTest {
             List<TestClient> later = new ArrayList<>();
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
-            assertThat(ordinary.ask("WATCH k")).isEqualTo("+OK\r\n");
+            assertThat(ordinary.call("WATCH k")).isEqualTo("+OK\r\n");
             assertThat(folder.resolve("log"))
                     .content(UTF_8)
                     .contains("ulimit -n")
@@ -82,7 +82,7 @@ class UpDescriptorsTest {
         List<TestClient> clients = new ArrayList<>();
         while (true) {
             TestClient client = hold(new TestClient(port));
-            String reply = client.ask("PING");
+            String reply = client.call("PING");
             if (!reply.equals("+PONG\r\n")) {
                 assertThat(reply).isEqualTo("-ERR max number of clients reached\r\n");
                 return clients;

@@ -126,7 +126,8 @@ class UpDocumentTest {
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
                         .singleElement()
                         .asString()
-                        .endsWith(" INFO cluster cache takes no more clients; those that are there get their replies");
+                        .endsWith(
+                                " INFO cluster cache is draining: accepting no new clients and finishing pending replies");
             }
         }
     }
@@ -156,9 +157,9 @@ class UpDocumentTest {
         CommandRun run = CommandRun.of("up", "-c", second.toString());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .endsWith(
-                        "clockwise up: cannot listen on 127.0.0.1:" + port
-                                + " (Address already in use): end what listens there, or name another port, 0 for any that is free; nothing was started\n");
+                .endsWith("clockwise up: cannot listen on 127.0.0.1:" + port
+                        + " (Address already in use): stop the process that is using the port, or choose"
+                        + " another port, or 0 for any free one; nothing was started\n");
     }
 
     private static final String TWO = """
@@ -171,7 +172,7 @@ class UpDocumentTest {
             """;
 
     @Test
-    void operatorsAreToldOfEveryCluster() throws Exception {
+    void adminReportsEveryFleet() throws Exception {
         try (RedisServer redis = RedisServer.start()) {
             topology(redis.port());
             BufferedReader out = start(TWO.formatted(0, 0)).inputReader(StandardCharsets.UTF_8);
@@ -203,7 +204,7 @@ class UpDocumentTest {
     }
 
     @Test
-    void aPortForOperatorsThatIsTakenStartsNothing() throws Exception {
+    void adminPortInUseFailsStartup() throws Exception {
         topology(1);
         int clients = FreePorts.take();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -214,8 +215,9 @@ class UpDocumentTest {
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
                     .endsWith("clockwise up: the admin cannot listen on 127.0.0.1:" + taken.getLocalPort()
-                            + " (Address already in use): end what listens there, or name another port, 0 for any that"
-                            + " is free (admin of " + file + "), or admin: off; nothing was started\n");
+                            + " (Address already in use): stop the process that is using the port, or choose"
+                            + " another port, or 0 for any free one (under admin in " + file
+                            + "), or set admin: off; nothing was started\n");
             awaitRefused(clients);
         }
     }
@@ -228,31 +230,31 @@ class UpDocumentTest {
         assertThat(process.inputReader(StandardCharsets.UTF_8).readLine())
                 .startsWith("serving cluster cache on 0.0.0.0:");
         assertThat(Files.readString(folder.resolve("errors.txt")))
-                .contains("warning: cluster cache is insecure, as its document says: whoever reaches it may do all, and"
-                        + " others can read it (no users, no tls)\n");
+                .contains("warning: cluster cache is configured as insecure: anyone who can connect has full"
+                        + " access, and traffic is unencrypted (no users, no tls)\n");
     }
 
     @Test
-    void aBadDocumentIsToldWithItsLine() throws IOException {
+    void invalidDocumentIsReportedWithItsLine() throws IOException {
         Path file = folder.resolve("server.yaml");
         Files.writeString(file, "clockwise: 1\nclusters:\n  - { name: a, topology: t, listen: 0.0.0.0:1 }\n");
         CommandRun run = CommandRun.of("up", "-c", file.toString());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .startsWith("clockwise up: " + file + ":3:37: listen beyond this machine requires tls and users")
+                .startsWith("clockwise up: " + file + ":3:37: a non-loopback listen address requires tls and users")
                 .hasLineCount(1);
     }
 
     @ParameterizedTest
     @CsvSource({"-t, t.yaml", "--nodes, a", "--embedded, 3", "--port, 0", "--threads, 2"})
-    void otherOptionsDoNotGoWithADocument(String option, String value) {
+    void otherOptionsCannotBeCombinedWithConfig(String option, String value) {
         CommandRun run = CommandRun.of("up", "-c", "server.yaml", option, value);
         assertThat(run.code()).isEqualTo(2);
-        assertThat(List.of(run.err())).allSatisfy(line -> assertThat(line).contains("-c names a document"));
+        assertThat(List.of(run.err())).allSatisfy(line -> assertThat(line).contains("-c cannot be combined with"));
     }
 
     @Test
-    void replicasAreSaidNotToBeCarriedOut() throws IOException {
+    void warnsIfReplicasAreSetWithoutReplication() throws IOException {
         topology(1);
         Path file = folder.resolve("topology.yaml");
         Files.writeString(file, Files.readString(file) + "replicas: 2\n");

@@ -92,7 +92,7 @@ class UpEmbeddedTest {
 
     @ParameterizedTest
     @CsvSource({"true, kill -INT -, 130", "false, 'kill -KILL ', 137"})
-    void itServesAndLeavesNothing(boolean installed, String kill, int code) throws Exception {
+    void demoServesAndCleansUpOnExit(boolean installed, String kill, int code) throws Exception {
         if (installed) {
             Files.createSymbolicLink(
                     folder.resolve("redis-server"), RedisServer.version().path());
@@ -100,11 +100,11 @@ class UpEmbeddedTest {
         Process up = up("--port", "0", "--admin-port", "off", "--threads", "1", "--allow-slowlog=" + installed);
         try (TestClient client = connect(up, "serving");
                 TestClient node = connect(up, "  node-1")) {
-            assertThat(client.ask("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SLOWLOG LEN")).startsWith(installed ? ":" : "-NOPERM");
-            assertThat(node.ask("INFO server")).contains("executable:" + (installed ? folder : temporary));
-            assertThat(node.ask("CONFIG SET dir /")).startsWith("-");
-            assertThat(node.ask("CONFIG GET maxmemory")).startsWith("*2");
+            assertThat(client.call("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SLOWLOG LEN")).startsWith(installed ? ":" : "-NOPERM");
+            assertThat(node.call("INFO server")).contains("executable:" + (installed ? folder : temporary));
+            assertThat(node.call("CONFIG SET dir /")).startsWith("-");
+            assertThat(node.call("CONFIG GET maxmemory")).startsWith("*2");
         }
         Files.deleteIfExists(folder.resolve("redis-server")); // JUnit warns of links
         List<ProcessHandle> children = up.descendants().toList();
@@ -128,8 +128,8 @@ class UpEmbeddedTest {
         "false, 'kill -TERM ', 143"
     })
     @Tag("exhaustive")
-    void itLeavesNothingAfterOtherSignals(boolean installed, String kill, int code) throws Exception {
-        itServesAndLeavesNothing(installed, kill, code);
+    void demoCleansUpAfterOtherSignals(boolean installed, String kill, int code) throws Exception {
+        demoServesAndCleansUpOnExit(installed, kill, code);
     }
 
     @Test
@@ -151,13 +151,11 @@ class UpEmbeddedTest {
                         .startsWith("HTTP/1.1 200");
             }
             client.send("BLPOP", "list", "0");
-            while (!node.ask("INFO clients").contains("blocked_clients:1")) {
+            while (!node.call("INFO clients").contains("blocked_clients:1")) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
             signal(up, "kill -INT -");
-            assertThat(up.inputReader(StandardCharsets.UTF_8)
-                            .lines()
-                            .anyMatch(line -> line.contains("takes no more clients")))
+            assertThat(up.inputReader(StandardCharsets.UTF_8).lines().anyMatch(line -> line.contains("is draining")))
                     .isTrue();
             node.send("RPUSH", "list", "last");
             assertThat(client.read()).asString(StandardCharsets.UTF_8).endsWith("last\r\n");
@@ -175,7 +173,7 @@ class UpEmbeddedTest {
             CommandRun plan = CommandRun.of(
                     "plan", "-t", file.toString(), "--remove", "a", "--add", "b", "--address", "b=embedded", "--apply");
             assertThat(plan.code()).as(plan.err()).isZero();
-            while (!client.ask("SET k v").equals("+OK\r\n")) {
+            while (!client.call("SET k v").equals("+OK\r\n")) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
         }
@@ -185,7 +183,7 @@ class UpEmbeddedTest {
     }
 
     @Test
-    void aStoreTakesNoEmbeddedNodeAndItsCopyOutlivesARestart() throws Exception {
+    void storeRejectsEmbeddedNodesAndLocalCopySurvivesRestart() throws Exception {
         try (EtcdEnsemble etcd = EtcdEnsemble.start(1);
                 RedisServer redis = RedisServer.start();
                 Store store = Stores.open("etcd://127.0.0.1:" + etcd.ports().get(0) + "/cache")) {
@@ -195,16 +193,16 @@ class UpEmbeddedTest {
             try (TestClient client = connect(up, "serving");
                     TopologySource source = TopologySource.open(store.name())) {
                 // The first connection needs the store, to give the server its fence.
-                assertThat(client.ask("SET k 0")).isEqualTo("+OK\r\n");
+                assertThat(client.call("SET k 0")).isEqualTo("+OK\r\n");
                 source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test")
                         .toCompletableFuture()
                         .get();
                 assertThat(up.inputReader(StandardCharsets.UTF_8)
                                 .lines()
-                                .anyMatch(line -> line.contains("embedded works only in a file")))
+                                .anyMatch(line -> line.contains("embedded is supported only in a topology file")))
                         .isTrue();
                 etcd.kill(0);
-                assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+                assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             }
             up.destroyForcibly().waitFor();
             Path document = Files.writeString(
@@ -212,7 +210,7 @@ class UpEmbeddedTest {
                     "clockwise: 1\nadmin: off\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: '"
                             + store.name() + "' }]");
             try (TestClient client = connect(up("-c", document.toString()), "serving")) {
-                assertThat(client.ask("INCR k")).isEqualTo(":2\r\n");
+                assertThat(client.call("INCR k")).isEqualTo(":2\r\n");
             }
         }
     }

@@ -90,7 +90,7 @@ class UpLogTest {
     }
 
     @Test
-    void noNodeAndTwoIdsWithOneAddressAreTold() throws Exception {
+    void emptyTopologyAndDuplicateAddressesAreLogged() throws Exception {
         RedisServer first = server("first");
         write(1, node("a", first) + ", " + node("b", server("second")));
         Up up = up();
@@ -111,7 +111,7 @@ class UpLogTest {
 
     @ParameterizedTest
     @ValueSource(booleans = false)
-    void theAdviceAfterTheLastEpochWorks(boolean inEtcd) throws Exception {
+    void adviceForMaximumEpochWorks(boolean inEtcd) throws Exception {
         if (inEtcd) {
             store = hold(Stores.open(hold(EtcdEnsemble.start(1)).name("/site")));
         }
@@ -132,7 +132,7 @@ class UpLogTest {
         stuck.process().waitFor(); // the lower epoch is set already
         for (RedisServer server : List.of(first, second)) {
             try (TestClient direct = server.connect()) {
-                assertThat(direct.ask("DEL " + Fence.KEY)).isEqualTo(":1\r\n");
+                assertThat(direct.call("DEL " + Fence.KEY)).isEqualTo(":1\r\n");
             }
         }
         if (inEtcd) {
@@ -149,15 +149,15 @@ class UpLogTest {
     @ParameterizedTest
     @ValueSource(booleans = true)
     @Tag("exhaustive")
-    void theAdviceWorksInEtcdToo(boolean inEtcd) throws Exception {
-        theAdviceAfterTheLastEpochWorks(inEtcd);
+    void adviceForMaximumEpochWorksInEtcd(boolean inEtcd) throws Exception {
+        adviceForMaximumEpochWorks(inEtcd);
     }
 
     /** Leaves at a server what a move of that version leaves. */
     private static void fence(RedisServer server, long version) throws IOException {
         try (TestClient direct = server.connect()) {
-            String run = direct.ask("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-            direct.send("SET", Fence.KEY, Fence.text(version, run));
+            String run = direct.call("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+            direct.send("SET", Fence.KEY, Fence.encode(version, run));
             assertThat(direct.read()).asString(UTF_8).isEqualTo("+OK\r\n");
         }
     }
@@ -171,7 +171,7 @@ class UpLogTest {
     private RedisServer server(String name) throws IOException, InterruptedException {
         RedisServer server = hold(RedisServer.start());
         try (TestClient direct = server.connect()) {
-            assertThat(direct.ask("SET where " + name)).isEqualTo("+OK\r\n");
+            assertThat(direct.call("SET where " + name)).isEqualTo("+OK\r\n");
         }
         return server;
     }
@@ -226,7 +226,7 @@ class UpLogTest {
 
     private static String ask(Up up, String command) throws IOException {
         try (TestClient client = new TestClient(up.port())) {
-            return client.ask(command);
+            return client.call(command);
         }
     }
 

@@ -77,7 +77,7 @@ class UpReplicatedTest {
 
     private static void assertKept(TestClient client) throws IOException {
         for (int i = 0; i < KEYS; i++) {
-            assertThat(client.ask("GET k" + i)).endsWith("\n" + i + "\r\n");
+            assertThat(client.call("GET k" + i)).endsWith("\n" + i + "\r\n");
         }
     }
 
@@ -88,7 +88,7 @@ class UpReplicatedTest {
     }
 
     @Test
-    void theCrashOfTheReadmeLosesNothingAndNeitherDoMovesAfterIt() throws Exception {
+    void demoCrashAndLaterMovesLoseNoKeys() throws Exception {
         List<String> shown = Stream.of(Files.readString(ExampleFiles.root().resolve("README.md"))
                         .split("```\\w*\n", -1))
                 .filter(block -> block.contains("kill -9"))
@@ -100,7 +100,7 @@ class UpReplicatedTest {
         try (TestClient client = connect(up)) {
             String pid = pid(await(up, "  node-1 at"));
             for (int i = 0; i < KEYS; i++) {
-                assertThat(client.ask("SET k" + i + " " + i)).isEqualTo("+OK\r\n");
+                assertThat(client.call("SET k" + i + " " + i)).isEqualTo("+OK\r\n");
             }
             await(up, "traffic on 4 nodes (4 in sync)");
 
@@ -123,27 +123,27 @@ class UpReplicatedTest {
     }
 
     @Test
-    void aSecondStartBeginsAnewAndRestartsADeadServer() throws Exception {
+    void restartResetsReplicationAndRevivesDeadServer() throws Exception {
         String file = Files.writeString(
                         folder.resolve("t.yaml"),
                         "clockwise: 1\nnodes: [{ id: a, address: embedded }, { id: b, address: embedded }]")
                 .toString();
         Process first = start("up", "-t", file, "--replicas=2");
         try (TestClient client = connect(first)) {
-            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
         }
         end();
 
         Process second = start("up", "-t", file);
-        assertThat(await(second, "is replicated")).contains("replication begins anew, without keys");
+        assertThat(await(second, "is replicated")).contains("replication restarts with no keys");
         try (TestClient client = connect(second)) {
             ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(await(second, "  a at"))))
                     .orElseThrow();
-            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             server.destroyForcibly();
             assertThat(ProcessHandle.of(Long.parseLong(pid(await(second, "restarted the embedded server")))))
                     .hasValueSatisfying(again -> assertThat(again.isAlive()).isTrue());
-            assertThat(client.ask("GET k")).isEqualTo("$1\r\n1\r\n");
+            assertThat(client.call("GET k")).isEqualTo("$1\r\n1\r\n");
         }
     }
 }

@@ -1,17 +1,17 @@
 package dev.clockwise;
 
 /**
- * Neighbouring positions with one owner before a change and one owner after it. Where {@code from} is the greater,
- * the arc wraps past the end of the space.
+ * A contiguous range of hash positions that has one owner before a topology change and one owner after it. If
+ * {@code from} is greater than {@code to}, the arc wraps around the end of the space.
  *
  * @param from the first position, inclusive
  * @param to the last position, inclusive
- * @param before the owner before; {@link Node#NONE} where there was none
- * @param after the owner after; {@link Node#NONE} where there is none
+ * @param before the previous owner, or {@link Node#NONE} if there was none
+ * @param after the new owner, or {@link Node#NONE} if there is none
  */
 public record Arc(Position from, Position to, Node before, Node after) {
 
-    /** Whether its keys change owner. */
+    /** Returns whether the keys in this arc change owner. */
     public boolean isMoved() {
         return !before.id().equals(after.id());
     }

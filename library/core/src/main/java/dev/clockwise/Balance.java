@@ -9,23 +9,24 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How the shares of the nodes compare with what their weights ask for.
+ * Compares each node's share of the keys with the ideal share implied by its weight.
  *
- * <p>{@link Method#EXACT} over the key hash's range, {@link Method#EXPECTED} where a placement has no cells, or {@link
- * Method#COUNTED} over the user's keys. Immutable and thread-safe.
+ * <p>Shares are computed exactly over the hash range ({@link Method#EXACT}), derived from theory if the placement has
+ * no fixed ranges or slots ({@link Method#EXPECTED}), or counted over the caller's keys ({@link Method#COUNTED}).
+ * Immutable and thread-safe.
  */
 public final class Balance {
 
     /**
-     * A node with its share.
+     * A node's actual and ideal share.
      *
      * @param node the node
-     * @param share its share of the space, or of the keys
-     * @param ideal the share that its weight asks for; 0 for a drained node
+     * @param share its share of the hash space or of the counted keys
+     * @param ideal its weight divided by the total weight; 0 for a drained node
      */
     public record NodeShare(Node node, Share share, Share ideal) {
 
-        /** The share over the ideal share: 1 is as asked. Zero for a drained node. */
+        /** Returns the actual share divided by the ideal share, so 1 is perfect. Returns zero for a drained node. */
         public Share ratio() {
             return ideal.isZero() ? Share.ZERO : share.over(ideal);
         }
@@ -40,20 +41,21 @@ public final class Balance {
     }
 
     /**
-     * The balance of a placement over all keys: {@link Method#EXACT}, or {@link Method#EXPECTED} where it has no cells
-     * ({@link ExpectedOwnership}). Expected shares come from theory; they do not measure this placement. O(points).
+     * Computes the balance of a placement over all possible keys. The result is {@link Method#EXACT}, except for a
+     * placement with {@link ExpectedOwnership}, whose {@link Method#EXPECTED} shares are theoretical rather than
+     * measured. O(points).
      */
     public static Balance of(Placement placement) {
         Method method = placement.ownership() instanceof ExpectedOwnership ? Method.EXPECTED : Method.EXACT;
         return of(placement, method, Shares.of(placement));
     }
 
-    /** A counter of the user's keys. */
+    /** Returns a counter that measures the balance of the keys added to it. */
     public static KeyBalance counting(Placement placement) {
         return new KeyBalance(placement);
     }
 
-    /** The balance of these shares, by node id; a node without one has none. */
+    /** Creates a balance from shares keyed by node id. A node missing from the map has a share of zero. */
     public static Balance of(Placement placement, Method method, Map<String, Share> shares) {
         List<NodeShare> nodes = new ArrayList<>();
         idealShares(placement.topology())
@@ -62,7 +64,7 @@ public final class Balance {
         return new Balance(method, List.copyOf(nodes));
     }
 
-    /** What the weights ask for: each weight over their sum, in the order of ids; 0 where the sum is. */
+    /** Returns each node's weight divided by the total weight, in id order. All shares are 0 if the total is 0. */
     static Map<Node, Share> idealShares(Topology topology) {
         BigInteger sum = BigInteger.ZERO;
         for (Node node : topology.nodes()) {
@@ -75,32 +77,35 @@ public final class Balance {
         return shares;
     }
 
-    /** How the shares were obtained. */
+    /** Returns how the shares were obtained. */
     public Method method() {
         return method;
     }
 
-    /** Every node, drained ones too, in the order of ids. */
+    /** Returns the shares of all nodes, including drained ones, in id order. */
     public List<NodeShare> nodes() {
         return nodes;
     }
 
     /**
-     * The greatest share over ideal share of an active node: 1 is perfect, and headroom must cover it. Zero without
-     * nodes.
+     * Returns the highest ratio of actual to ideal share among active nodes, or zero if there are none. A ratio of 1 is
+     * perfect; any excess requires spare capacity.
      */
     public Share maxOverMean() {
         return ratios().stream().max(Share::compareTo).orElse(Share.ZERO);
     }
 
-    /** The least share over ideal share of an active node: 1 is perfect. Zero without nodes. */
+    /**
+     * Returns the lowest ratio of actual to ideal share among active nodes, or zero if there are none. A ratio of 1 is
+     * perfect.
+     */
     public Share minOverMean() {
         return ratios().stream().min(Share::compareTo).orElse(Share.ZERO);
     }
 
     private List<Share> ratios() {
         return nodes.stream()
-                .filter(each -> each.node().isActive())
+                .filter(nodeShare -> nodeShare.node().isActive())
                 .map(NodeShare::ratio)
                 .toList();
     }

@@ -4,49 +4,49 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a change does to preference lists: which copies are created, kept and dropped, exactly.
+ * The exact effect of a topology change on replicated keys: which copies are created, kept and dropped.
  *
- * <p>Shares are of the keys: a node whose created share is 1/4 receives a copy of a quarter of all keys; a sum over
- * nodes may exceed 1. Immutable and thread-safe.
+ * <p>Shares are fractions of all keys. For example, a node with a created share of 1/4 receives a copy of a quarter of
+ * all keys. The sum over all nodes may exceed 1. Immutable and thread-safe.
  *
- * @param copies how many copies a key has after the change
- * @param nodes every node that holds copies before or after, in the order of ids
- * @param arcs the arcs whose list changes, in the order of positions; one that wraps the end of the space is given in
- *     two
+ * @param copies the number of copies per key after the change
+ * @param nodes every node that stores copies before or after the change, in id order
+ * @param arcs the arcs whose preference list changes, in position order; an arc that wraps around the end of the space
+ *     is split in two
  */
 public record CopyMovement(int copies, List<NodeCopies> nodes, List<CopyArc> arcs) {
 
     /**
-     * The copies at a node.
+     * The effect of the change on one node.
      *
-     * @param node the node, as it is after where it is in both
-     * @param created the share of keys of which it gets a copy
-     * @param kept the share of keys whose copy it keeps
-     * @param dropped the share of keys whose copy it gives up
+     * @param node the node, taken from the new topology if it is in both
+     * @param created the share of keys for which the node gains a copy
+     * @param kept the share of keys for which it keeps its copy
+     * @param dropped the share of keys for which it loses its copy
      */
     public record NodeCopies(Node node, Share created, Share kept, Share dropped) {}
 
     /**
-     * An arc whose preference list changes, in its nodes or in their order.
+     * A range of positions whose preference list changes in membership or order.
      *
      * @param from the first position, inclusive
      * @param to the last position, inclusive
-     * @param before the list before
-     * @param after the list after
+     * @param before the preference list before the change
+     * @param after the preference list after the change
      */
     public record CopyArc(Position from, Position to, PreferenceList before, PreferenceList after) {}
 
-    /** The share of keys that get a copy somewhere, summed over nodes. */
+    /** Returns the sum of the created shares of all nodes. */
     public Share created() {
         return sum(NodeCopies::created);
     }
 
-    /** The share of keys whose copies stay, summed over nodes. */
+    /** Returns the sum of the kept shares of all nodes. */
     public Share kept() {
         return sum(NodeCopies::kept);
     }
 
-    /** The share of keys that lose a copy somewhere, summed over nodes. */
+    /** Returns the sum of the dropped shares of all nodes. */
     public Share dropped() {
         return sum(NodeCopies::dropped);
     }

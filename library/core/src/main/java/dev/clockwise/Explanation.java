@@ -8,22 +8,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole way from a key to its copies: hash, position, the places visited and what became of each, and the list.
+ * A trace of how a key maps to its owners: its hash, its position, each candidate considered, and the resulting
+ * preference list.
  *
- * <p>Made by {@link Placement#explain}. Immutable, except
- * that the arrays are the caller's own.
+ * <p>Created by {@link Placement#explain}. Immutable, except that the arrays are not copied.
  *
- * @param topology the topology asked
- * @param keyHash how the key became a position
- * @param key the key's bytes; null where a position was asked
- * @param digest the whole digest of the {@linkplain PositionHash#hashedPart hashed part} of the key; null where a
- *     position was asked, or where the whole key decides
- * @param position where the key lies; null where the {@linkplain Placement#hasPositions() whole key} decides
- * @param rule how the first place is found from the position, in words
- * @param walk the places visited, in order, until the list was complete
+ * @param topology the topology used for the lookup
+ * @param keyHash the hash that mapped the key to a position
+ * @param key the key, or null if a position was explained
+ * @param digest the full digest of the key's {@linkplain PositionHash#hashedPart hashed part}, or null if a position
+ *     was explained or the placement does not use positions
+ * @param position the key's position, or null if the placement does not
+ *     {@linkplain Placement#hasPositions() use positions}
+ * @param rule a description of how the first candidate is chosen
+ * @param walk the candidates considered, in order, until the list was complete
  * @param owners the preference list
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by nobody; copying would only cost
+@SuppressWarnings("ArrayRecordComponent") // the arrays are never compared, so defensive copies would be wasted
 public record Explanation(
         Topology topology,
         PositionHash keyHash,
@@ -34,45 +35,46 @@ public record Explanation(
         List<Step> walk,
         PreferenceList owners) {
 
-    /** What became of a place visited. */
+    /** Why a candidate was chosen or skipped. */
     public enum Verdict {
-        /** Its node is the owner. */
+        /** The node was chosen as the owner. */
         OWNER,
-        /** Its node holds a copy. */
+        /** The node was chosen to store a replica. */
         COPY,
-        /** Its node was seen before. */
+        /** The node was skipped because it was already considered. */
         SAME_NODE,
-        /** Its node's zone holds a copy already, and other zones come first. */
+        /** The node was skipped because its zone already has a copy and other zones take priority. */
         SAME_ZONE
     }
 
     /**
-     * A place visited.
+     * One candidate considered during the lookup.
      *
-     * @param position the position of the point; null where the placement has no points
-     * @param node the node that owns the place
-     * @param name the point's label or the cell's number, in words
-     * @param verdict what became of it
-     * @param beaten the labels of points that lie at the same position and lost the tie to this one; the walk visits
-     *     them next, in this order
+     * @param position the position of the point, or null if the placement has no points
+     * @param node the candidate node
+     * @param name the point's label, or a description of the slot or table entry
+     * @param verdict why the candidate was chosen or skipped
+     * @param beaten the labels of points at the same position that lost the tie to this one; they are considered next,
+     *     in this order
      */
     public record Step(@Nullable Position position, Node node, String name, Verdict verdict, List<String> beaten) {}
 
-    /** The way for people: one line for the key, then one for each place visited. */
+    /** Returns a readable trace with one line for the key and one for each candidate. */
     @Override
     public String toString() {
-        List<String> asked = new ArrayList<>();
+        List<String> subject = new ArrayList<>();
         if (key != null) {
-            asked.add("key " + Node.quoted(new String(key, StandardCharsets.UTF_8)));
+            subject.add("key " + Node.quoted(new String(key, StandardCharsets.UTF_8)));
         }
         if (position != null) {
-            asked.add("position " + keyHash.space().format(position));
+            subject.add("position " + keyHash.space().format(position));
         }
-        StringBuilder text = new StringBuilder(String.join(" at ", asked) + " belongs to " + rule);
+        StringBuilder text = new StringBuilder(String.join(" at ", subject) + " belongs to " + rule);
         for (Step step : walk) {
             String verdict = step.verdict.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-            String at = step.position == null ? "" : " at " + keyHash.space().format(step.position);
-            text.append("\n  " + step.node.id() + ": " + verdict + " (" + step.name + at + ")");
+            String positionText =
+                    step.position == null ? "" : " at " + keyHash.space().format(step.position);
+            text.append("\n  " + step.node.id() + ": " + verdict + " (" + step.name + positionText + ")");
         }
         return walk.isEmpty() ? text + "\n  no owner" : text.toString();
     }

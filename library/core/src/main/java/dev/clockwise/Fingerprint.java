@@ -9,15 +9,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 128 bits that distinguish two contents, the same on every machine: the first half of the SHA-256 of their fields.
+ * A 128-bit content hash of a topology that is identical on every machine: the first half of the SHA-256 of its fields.
  *
  * <p>The encoding is specified in {@code docs/formats/fingerprint-v1.md}. Immutable and thread-safe.
  *
- * @param hex 32 lower-case hexadecimal digits
+ * @param hex 32 lowercase hexadecimal digits
  */
 public record Fingerprint(String hex) {
 
-    /** The first 12 digits: enough for people to compare. */
+    /** Returns the first 12 digits, which suffice for comparing by eye. */
     public String brief() {
         return hex.substring(0, 12);
     }
@@ -28,23 +28,23 @@ public record Fingerprint(String hex) {
     }
 
     /**
-     * Takes the fields of a content one by one and gives their fingerprint. Each field is written as its length in
-     * decimal, a colon, its UTF-8 bytes and a comma, and an absent field as {@code -,}, so that no two lists of fields
-     * give the same bytes. Not thread-safe.
+     * Computes a fingerprint from a sequence of fields. Each field is encoded as a netstring (decimal length, colon,
+     * UTF-8 bytes, comma) and a null field as {@code -,}, so different sequences never produce the same bytes. Not
+     * thread-safe.
      */
-    static final class Fields {
+    static final class Builder {
         private final MessageDigest digest;
 
-        Fields(String kind) {
+        Builder(String kind) {
             try {
                 digest = MessageDigest.getInstance("SHA-256");
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("SHA-256 is part of every Java platform, but not of this one", e);
+                throw new IllegalStateException("this JVM does not provide the required SHA-256 algorithm", e);
             }
             add(kind);
         }
 
-        Fields add(@Nullable String field) {
+        Builder add(@Nullable String field) {
             if (field == null) {
                 digest.update("-,".getBytes(StandardCharsets.UTF_8));
             } else {

@@ -1,10 +1,10 @@
 package dev.clockwise;
 
 /**
- * What moves from one node to another.
+ * The share of keys that moves from one node to another.
  *
- * @param from the owner before; {@link Node#NONE} where there was none
- * @param to the owner after; {@link Node#NONE} where there is none
- * @param share how much of the keys
+ * @param from the previous owner, or {@link Node#NONE} if there was none
+ * @param to the new owner, or {@link Node#NONE} if there is none
+ * @param share the fraction of all keys that moves
  */
 public record Flow(Node from, Node to, Share share) {}

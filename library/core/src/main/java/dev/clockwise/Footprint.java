@@ -1,18 +1,21 @@
 package dev.clockwise;
 
 /**
- * What a placement holds in memory, known before it is built.
+ * The memory that a placement needs, which can be computed before it is built.
  *
- * @param points how many points, or cells of a table, it has
- * @param bytes the bytes of its lookup arrays; nodes and ids are not counted, nor the lists that {@linkplain
- *     dev.clockwise.placement.Slots slots} without replicas keep once they are asked for one
+ * @param points the number of ring points or table entries
+ * @param bytes the size of the lookup arrays. This excludes nodes, ids, and the preference lists that unreplicated
+ *     {@linkplain dev.clockwise.placement.Slots slots} cache on demand
  */
 public record Footprint(long points, long bytes) {
 
-    private static final int ARRAY_HEADER = 16;
+    private static final int ARRAY_HEADER_BYTES = 16;
 
-    /** The bytes of an array on a 64-bit JVM with compressed class pointers: header and elements, rounded up to 8. */
+    /**
+     * Returns the size of an array on a 64-bit JVM with compressed class pointers: header plus elements, rounded up to
+     * a multiple of 8 bytes.
+     */
     public static long array(long length, int elementBytes) {
-        return (ARRAY_HEADER + length * elementBytes + 7) / 8 * 8;
+        return (ARRAY_HEADER_BYTES + length * elementBytes + 7) / 8 * 8;
     }
 }

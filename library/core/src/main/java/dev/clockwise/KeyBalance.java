@@ -5,33 +5,34 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Counts keys by owner: O(1) a key beside its lookup, and some 100 bytes a node that owns one. Not thread-safe; each may have a counter of its own, for {@link #addAll} at the end.
+ * Counts keys by owner. Each key costs one lookup plus O(1), and each node about 100 bytes. Not thread-safe; use one
+ * counter per thread and merge them with {@link #addAll}.
  */
 public final class KeyBalance {
 
     private final Placement placement;
     private final Map<String, long[]> counts = new HashMap<>();
-    /** The same counts by the nodes of the topology, which placements give as they are. */
+    /** The same counters keyed by identity, which is faster. Placements return the topology's own node instances. */
     private final IdentityHashMap<Node, long[]> byNode = new IdentityHashMap<>();
 
-    private long keys;
+    private long keyCount;
 
-    /** A counter at zero. */
+    /** Creates an empty counter. */
     public KeyBalance(Placement placement) {
         this.placement = placement;
-        placement.topology().nodes().forEach(node -> byNode.put(node, count(node.id())));
+        placement.topology().nodes().forEach(node -> byNode.put(node, counterFor(node.id())));
     }
 
-    /** Counts the key that is a range of bytes. */
+    /** Counts the key in the given byte range. */
     public void add(byte[] bytes, int offset, int length) {
         Node owner = placement.owner(bytes, offset, length);
         long[] count = byNode.get(owner);
-        (count == null ? count(owner.id()) : count)[0]++;
-        keys++;
+        (count == null ? counterFor(owner.id()) : count)[0]++;
+        keyCount++;
     }
 
-    private long[] count(String id) {
-        return counts.computeIfAbsent(id, each -> new long[1]);
+    private long[] counterFor(String id) {
+        return counts.computeIfAbsent(id, unused -> new long[1]);
     }
 
     /** Counts a key. */
@@ -39,29 +40,29 @@ public final class KeyBalance {
         add(key, 0, key.length);
     }
 
-    /** Counts also the keys that another counter of the same placement has counted. O(nodes). */
+    /** Adds the counts of another counter for the same placement. O(nodes). */
     public void addAll(KeyBalance other) {
-        other.counts.forEach((id, count) -> count(id)[0] += count[0]);
-        keys += other.keys;
+        other.counts.forEach((id, count) -> counterFor(id)[0] += count[0]);
+        keyCount += other.keyCount;
     }
 
-    /** How many keys were counted. */
+    /** Returns the number of keys counted. */
     public long keys() {
-        return keys;
+        return keyCount;
     }
 
-    /** How many of them the node owns. */
+    /** Returns the number of counted keys that the node owns. */
     public long keysOf(String id) {
         long[] count = counts.get(id);
         return count == null ? 0 : count[0];
     }
 
-    /** The balance of the keys counted so far. */
+    /** Returns the balance of the keys counted so far. */
     public Balance balance() {
         Map<String, Share> shares = new HashMap<>();
         counts.forEach((id, count) -> {
             if (count[0] > 0) {
-                shares.put(id, Share.of(count[0], keys));
+                shares.put(id, Share.of(count[0], keyCount));
             }
         });
         return Balance.of(placement, Method.COUNTED, shares);

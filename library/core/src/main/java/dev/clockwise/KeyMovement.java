@@ -7,83 +7,83 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts keys by owner before and after a change: O(1) a key beside its lookups, and some 200 bytes for each pair of
- * nodes between which keys move. Not thread-safe; each may have a counter of its own, for {@link #addAll}
- * at the end.
+ * Counts keys by their owners before and after a topology change. Each key costs two lookups plus O(1), and each pair
+ * of nodes that exchanges keys about 200 bytes. Not thread-safe; use one counter per thread and merge them with
+ * {@link #addAll}.
  */
 public final class KeyMovement {
 
-    /** The keys that go from one node to another. */
-    private static final class Count {
+    /** The number of keys that move from one source to one target. */
+    private static final class TargetCount {
         private final Node to;
         private long keys;
 
-        Count(Node to) {
+        TargetCount(Node to) {
             this.to = to;
         }
     }
 
-    /** The keys that one node owns before. */
-    private static final class Row {
+    /** The counts for the keys that one node owned before the change. */
+    private static final class SourceRow {
         private final Node from;
-        private final Map<String, Count> moved = new HashMap<>();
+        private final Map<String, TargetCount> moved = new HashMap<>();
         private long kept;
 
-        Row(Node from) {
+        SourceRow(Node from) {
             this.from = from;
         }
 
-        Count moved(Node to) {
-            return moved.computeIfAbsent(to.id(), id -> new Count(to));
+        TargetCount countFor(Node to) {
+            return moved.computeIfAbsent(to.id(), id -> new TargetCount(to));
         }
     }
 
     private final Placement before;
     private final Placement after;
-    private final Map<String, Row> rows = new HashMap<>();
-    /** The same rows by the nodes of the topology, which placements give as they are. */
-    private final IdentityHashMap<Node, Row> byNode = new IdentityHashMap<>();
+    private final Map<String, SourceRow> rows = new HashMap<>();
+    /** The same rows keyed by identity, which is faster. Placements return the topology's own node instances. */
+    private final IdentityHashMap<Node, SourceRow> byNode = new IdentityHashMap<>();
 
     private long keys;
 
-    /** A counter at zero. */
+    /** Creates an empty counter. */
     public KeyMovement(Placement before, Placement after) {
         this.before = before;
         this.after = after;
         before.topology().nodes().forEach(node -> byNode.put(node, row(node)));
     }
 
-    private Row row(Node from) {
-        return rows.computeIfAbsent(from.id(), id -> new Row(from));
+    private SourceRow row(Node from) {
+        return rows.computeIfAbsent(from.id(), id -> new SourceRow(from));
     }
 
-    /** Counts the key that is a range of bytes, and returns whether it moves. */
+    /** Counts the key in the given byte range and returns whether it moves. */
     public boolean add(byte[] bytes, int offset, int length) {
         return add(before.owner(bytes, offset, length), after.owner(bytes, offset, length));
     }
 
     /** Counts a key whose owners before and after are known, and returns whether it moves. */
     public boolean add(Node from, Node to) {
-        Row known = byNode.get(from);
-        Row row = known == null ? row(from) : known;
+        SourceRow cached = byNode.get(from);
+        SourceRow row = cached == null ? row(from) : cached;
         keys++;
         if (row.from.id().equals(to.id())) {
             row.kept++;
             return false;
         }
-        row.moved(to).keys++;
+        row.countFor(to).keys++;
         return true;
     }
 
     /**
-     * Counts also the keys that another counter of the same two placements has counted. O(pairs of nodes between which
-     * keys move).
+     * Adds the counts of another counter for the same two placements. Linear in the number of node pairs that exchange
+     * keys.
      */
     public void addAll(KeyMovement other) {
-        for (Row theirs : other.rows.values()) {
-            Row row = row(theirs.from);
-            row.kept += theirs.kept;
-            theirs.moved.values().forEach(count -> row.moved(count.to).keys += count.keys);
+        for (SourceRow otherRow : other.rows.values()) {
+            SourceRow row = row(otherRow.from);
+            row.kept += otherRow.kept;
+            otherRow.moved.values().forEach(count -> row.countFor(count.to).keys += count.keys);
         }
         keys += other.keys;
     }
@@ -93,12 +93,12 @@ public final class KeyMovement {
         return add(key, 0, key.length);
     }
 
-    /** How many keys were counted. */
+    /** Returns the number of keys counted. */
     public long keys() {
         return keys;
     }
 
-    /** How many of them change owner. */
+    /** Returns the number of counted keys that change owner. */
     public long moved() {
         return rows.values().stream()
                 .flatMap(row -> row.moved.values().stream())
@@ -106,18 +106,18 @@ public final class KeyMovement {
                 .sum();
     }
 
-    /** The movement of the keys counted so far. */
+    /** Returns the movement of the keys counted so far. */
     public Movement movement() {
         List<Flow> flows = new ArrayList<>();
-        for (Row row : rows.values()) {
-            for (Count count : row.moved.values()) {
+        for (SourceRow row : rows.values()) {
+            for (TargetCount count : row.moved.values()) {
                 flows.add(new Flow(row.from, count.to, Share.of(count.keys, keys)));
             }
         }
         return new Movement(before, after, Method.COUNTED, flows, List.of());
     }
 
-    /** How the keys counted so far are spread before the change. */
+    /** Returns the balance of the counted keys before the change. */
     public Balance balanceBefore() {
         Map<String, Share> shares = new HashMap<>();
         rows.forEach((id, row) -> {

@@ -2,16 +2,16 @@ package dev.clockwise;
 
 import java.util.Locale;
 
-/** How a figure was obtained; every share, movement and balance carries one. */
+/** How the shares in a {@link Movement} or {@link Balance} were obtained. */
 public enum Method {
-    /** Integer arithmetic over every position of the key hash's range. */
+    /** Computed with integer arithmetic over the entire range of the key hash. */
     EXACT,
-    /** Theory, such as two independent hashes; the expectation over all keys. */
+    /** Derived from probability theory, for example by assuming that two hashes are independent. */
     EXPECTED,
-    /** The keys that the user gave, each counted. */
+    /** Counted over keys supplied by the caller. */
     COUNTED;
 
-    /** The word used in JSON and on the terminal: {@code exact}, {@code expected}, {@code counted}. */
+    /** Returns the name used in JSON and terminal output: {@code exact}, {@code expected} or {@code counted}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -15,15 +15,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a change of the topology moves: which keys get another owner, from which node to which.
+ * Describes which keys change owner in a topology change, and between which nodes they move.
  *
- * <p>A movement is exact ({@link #between}), expected by theory ({@link #expected}), or counted over the user's keys
- * ({@link #counting}). {@link #bestMethod} reports which of them is possible, and {@link #of} chooses one of the first two.
- * The package {@code
- * dev.clockwise.movement} computes the flows.
+ * <p>A movement can be computed exactly ({@link #between}), estimated from theory ({@link #expected}), or counted over
+ * the caller's keys ({@link #counting}). {@link #bestMethod} reports which is possible, and {@link #of} chooses between
+ * the first two.
  *
- * <p>Nodes are the same when their ids are. Keys that move between {@linkplain #isUnchanged unchanged} nodes are {@link
- * #needless()}. Immutable and thread-safe.
+ * <p>Nodes are matched by id. Movement between two {@linkplain #isUnchanged unchanged} nodes is reported by
+ * {@link #needless()}. Immutable and thread-safe.
  *
  * <pre>{@code
  * Movement move = Movement.between(ring, ring.plus(Node.of("cache-4"))); // exact: all of it to cache-4
@@ -31,7 +30,7 @@ import java.util.TreeMap;
  */
 public final class Movement {
 
-    /** The most flows that are listed where any node may send keys to any other. */
+    /** The maximum number of node pairs for movements in which any node may send keys to any other. */
     private static final long MAX_FLOWS = 1 << 22;
 
     private static final Comparator<Flow> LARGEST_FIRST = Comparator.comparing(Flow::share)
@@ -58,15 +57,14 @@ public final class Movement {
     }
 
     /**
-     * The best way to know the movement between two placements.
+     * Returns the most precise method available for comparing two placements.
      *
      * <ul>
-     *   <li>{@link Method#EXACT} needs one key hash. Either both sides have arcs (rings, slots), or their owners repeat
-     *       after at most 2^24 positions (modulo, maglev).
-     *   <li>{@link Method#EXPECTED}: the key hashes differ, a side draws for each key (rendezvous, jump), or the two
-     *       sides are independent (a ring and modulo).
-     *   <li>{@link Method#COUNTED}: nothing else is possible. This also holds beyond 2^22 pairs of nodes, unless the
-     *       movement is exact by arcs.
+     *   <li>{@link Method#EXACT} if they use the same key hash, and either both consist of arcs (rings, slots) or their
+     *       owners repeat within 2^24 positions (modulo, maglev).
+     *   <li>{@link Method#EXPECTED} if the key hashes differ, either one chooses owners pseudorandomly per key
+     *       (rendezvous, jump), or they are statistically independent (a ring and modulo).
+     *   <li>{@link Method#COUNTED} otherwise, and for more than 2^22 node pairs unless arcs can be compared exactly.
      * </ul>
      */
     public static Method bestMethod(Placement before, Placement after) {
@@ -76,7 +74,7 @@ public final class Movement {
         if (comparable && haveArcs(before, after)) {
             return Method.EXACT;
         }
-        if (pairs(before, after) > MAX_FLOWS) {
+        if (nodePairCount(before, after) > MAX_FLOWS) {
             return Method.COUNTED;
         }
         if (comparable && ExactMovement.hasShortPeriod(before, after)) {
@@ -85,55 +83,57 @@ public final class Movement {
         return !comparable || ExpectedMovement.areIndependent(before, after) ? Method.EXPECTED : Method.COUNTED;
     }
 
-    /** Whether the {@linkplain #bestMethod best method} is exact. */
+    /** Returns whether the {@linkplain #bestMethod best method} is {@link Method#EXACT}. */
     public static boolean isExact(Placement before, Placement after) {
         return bestMethod(before, after) == Method.EXACT;
     }
 
     /**
-     * The exact movement if it is possible, else the expected one. {@link #method} reports which it is.
+     * Returns the exact movement if possible, otherwise the expected movement. {@link #method} reports which.
      *
-     * @throws IllegalArgumentException if keys must be {@linkplain #counting counted}
+     * @throws IllegalArgumentException if the movement can only be {@linkplain #counting counted}
      */
     public static Movement of(Placement before, Placement after) {
         return isExact(before, after) ? between(before, after) : expected(before, after);
     }
 
     /**
-     * The exact movement. O(points of both): two rings of 160,000 points take some tens of milliseconds.
+     * Computes the exact movement in time linear in the total number of points. Two rings of 160,000 points take tens
+     * of milliseconds.
      *
-     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is another
+     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is not {@code EXACT}
      */
     public static Movement between(Placement before, Placement after) {
-        requireOneHash(before, after);
-        require(Method.EXACT, before, after);
+        requireSameKeyHash(before, after);
+        requireMethod(Method.EXACT, before, after);
         ExactMovement exact = ExactMovement.of(before, after);
         return new Movement(before, after, Method.EXACT, exact.flows(), exact.arcs());
     }
 
     /**
-     * The movement that theory expects. Rendezvous and jump have their own formulas. Other sides are taken as
-     * independent: the flow from a to b is the share of a before times the share of b after. O(pairs of nodes).
+     * Computes the statistically expected movement. Rendezvous and jump have dedicated formulas. Other placements are
+     * assumed to be independent: the flow from A to B is A's old share times B's new share. O(node pairs).
      *
-     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is another
+     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is not {@code EXPECTED}
      */
     public static Movement expected(Placement before, Placement after) {
-        require(Method.EXPECTED, before, after);
+        requireMethod(Method.EXPECTED, before, after);
         return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), List.of());
     }
 
-    private static void require(Method asked, Placement before, Placement after) {
+    private static void requireMethod(Method requested, Placement before, Placement after) {
         Method best = bestMethod(before, after);
-        if (best == asked) {
+        if (best == requested) {
             return;
         }
-        String movement = "the movement between " + types(before, after);
+        String movement = "the movement between " + describeTypes(before, after);
         if (best != Method.COUNTED) {
-            throw new IllegalArgumentException(movement + " is " + best + ", not " + asked + ": use Movement.of");
+            throw new IllegalArgumentException(movement + " is " + best + ", not " + requested + ": use Movement.of");
         }
-        if (pairs(before, after) > MAX_FLOWS) {
-            throw new IllegalArgumentException("a movement in which any node may send keys to any other lists at most "
-                    + MAX_FLOWS + " flows (was " + pairs(before, after) + " pairs of nodes): count keys instead");
+        if (nodePairCount(before, after) > MAX_FLOWS) {
+            throw new IllegalArgumentException(
+                    "a movement in which any node may send keys to any other is limited to " + MAX_FLOWS
+                            + " flows (was " + nodePairCount(before, after) + " pairs of nodes): count keys instead");
         }
         throw new IllegalArgumentException(movement
                 + " cannot be computed (their owners do not repeat within 2^24 positions): count keys instead");
@@ -143,71 +143,73 @@ public final class Movement {
         return before.ownership() instanceof Arcs && after.ownership() instanceof Arcs;
     }
 
-    private static long pairs(Placement before, Placement after) {
+    private static long nodePairCount(Placement before, Placement after) {
         return (1L + before.topology().nodes().size())
                 * (1L + after.topology().nodes().size());
     }
 
-    private static String types(Placement before, Placement after) {
+    private static String describeTypes(Placement before, Placement after) {
         return before.topology().rule().type() + " and "
                 + after.topology().rule().type();
     }
 
-    private static void requireOneHash(Placement before, Placement after) {
+    private static void requireSameKeyHash(Placement before, Placement after) {
         if (!before.keyHash().equals(after.keyHash())) {
-            throw new IllegalArgumentException("exact movement needs one key hash on both sides (was "
+            throw new IllegalArgumentException("exact movement needs the same key hash in both placements (was "
                     + before.keyHash() + " and " + after.keyHash() + "): use expected or counting");
         }
     }
 
-    /** A counter of the user's keys, for any two placements. */
+    /** Returns a counter that measures the movement of the keys added to it. Works for any two placements. */
     public static KeyMovement counting(Placement before, Placement after) {
         return new KeyMovement(before, after);
     }
 
-    /** The placement before. */
+    /** Returns the placement before the change. */
     public Placement before() {
         return before;
     }
 
-    /** The placement after. */
+    /** Returns the placement after the change. */
     public Placement after() {
         return after;
     }
 
-    /** How the shares were obtained. */
+    /** Returns how the shares were obtained. */
     public Method method() {
         return method;
     }
 
-    /** The share of keys that change owner. */
+    /** Returns the share of keys that change owner. */
     public Share moved() {
         return sum(flows);
     }
 
-    /** What moves from node to node, the largest first; only what changes owner. */
+    /** Returns the nonzero flows between different nodes, largest first. */
     public List<Flow> flows() {
         return flows;
     }
 
-    /** Where the node's keys go, the largest part first. */
+    /** Returns the flows out of a node, largest first. */
     public List<Flow> heirs(String id) {
         return flows.stream().filter(flow -> flow.from().id().equals(id)).toList();
     }
 
-    /** Where the node's new keys come from, the largest part first. */
+    /** Returns the flows into a node, largest first. */
     public List<Flow> donors(String id) {
         return flows.stream().filter(flow -> flow.to().id().equals(id)).toList();
     }
 
-    /** The share of keys that move between {@linkplain #isUnchanged unchanged} nodes: what nobody asked for. */
+    /**
+     * Returns the share of keys that move between {@linkplain #isUnchanged unchanged} nodes, which a minimal placement
+     * would avoid.
+     */
     public Share needless() {
         return sum(needlessFlows());
     }
 
     /**
-     * The flows between {@linkplain #isUnchanged unchanged} nodes, the largest first. O(nodes and points of both +
-     * flows).
+     * Returns the flows between {@linkplain #isUnchanged unchanged} nodes, largest first. O(nodes + points + flows).
      */
     public List<Flow> needlessFlows() {
         Set<String> unchanged = new HashSet<>();
@@ -223,23 +225,26 @@ public final class Movement {
     }
 
     /**
-     * Whether the node is on both sides with the same weight and zone. Its points must be equal too, if the user names
-     * them on both sides; points of a planner do not count. Its attributes must be equal if the rule is the same.
+     * Returns whether a node is in both topologies with the same weight and zone. Points are also compared if they are
+     * user-defined in both (rather than generated or chosen by a planner), and attributes are compared if the rule is
+     * the same.
      */
     public boolean isUnchanged(String id) {
-        boolean named = hasPointsOfTheUser(before) && hasPointsOfTheUser(after);
-        boolean reported = before.topology().rule().equals(after.topology().rule());
-        Optional<Node> was = asked(before, id, named, reported);
-        Optional<Node> is = asked(after, id, named, reported);
-        return was.isPresent() && is.isPresent() && was.get().placedAs(is.get());
+        boolean comparePoints = hasUserDefinedPoints(before) && hasUserDefinedPoints(after);
+        boolean compareAttributes =
+                before.topology().rule().equals(after.topology().rule());
+        Optional<Node> oldNode = comparableNode(before, id, comparePoints, compareAttributes);
+        Optional<Node> newNode = comparableNode(after, id, comparePoints, compareAttributes);
+        return oldNode.isPresent() && newNode.isPresent() && oldNode.get().placedAs(newNode.get());
     }
 
-    private static boolean hasPointsOfTheUser(Placement placement) {
+    private static boolean hasUserDefinedPoints(Placement placement) {
         PlacementRule rule = placement.topology().rule();
         return rule.spaceOfGivenPoints().isPresent() && !rule.isPlanned();
     }
 
-    private static Optional<Node> asked(Placement placement, String id, boolean withPoints, boolean withAttributes) {
+    private static Optional<Node> comparableNode(
+            Placement placement, String id, boolean withPoints, boolean withAttributes) {
         return placement
                 .topology()
                 .node(id)
@@ -248,21 +253,21 @@ public final class Movement {
     }
 
     /**
-     * The least share that any placement must move for this change, were it perfectly even: what weights give to nodes
-     * beyond what they gave before.
+     * Returns the minimum share that a perfectly balanced placement would move for this change: the sum of the
+     * increases in the nodes' ideal shares.
      */
     public Share ideal() {
-        Map<String, Share> was = idealShares(before.topology());
+        Map<String, Share> oldShares = idealShares(before.topology());
         Share sum = Share.ZERO;
-        for (Map.Entry<String, Share> is : idealShares(after.topology()).entrySet()) {
-            sum = sum.plus(is.getValue().minusOrZero(was.getOrDefault(is.getKey(), Share.ZERO)));
+        for (Map.Entry<String, Share> newShare : idealShares(after.topology()).entrySet()) {
+            sum = sum.plus(newShare.getValue().minusOrZero(oldShares.getOrDefault(newShare.getKey(), Share.ZERO)));
         }
         return sum;
     }
 
     /**
-     * What {@code modulo} over the same nodes and the key hash of after would move: the baseline, always
-     * exact. Empty if the common period of the two moduli passes 2^24: count keys then.
+     * Returns, as a baseline, the exact share that a {@code modulo} placement would move for the same nodes and the new
+     * key hash. Empty if the common period of the two moduli exceeds 2^24; count keys in that case.
      */
     public Optional<Share> modulo() {
         ModuloRule rule = new ModuloRule(after.keyHash());
@@ -279,39 +284,40 @@ public final class Movement {
     }
 
     /**
-     * Every arc, moved or not, in the order of positions: disjoint, covering the space, the wrap included once. Each is
-     * as long as its two owners allow. Empty where arcs are not known: for counted and expected movements, and for
-     * modulo and maglev.
+     * Returns all arcs, moved or not, in position order. They are disjoint and cover the space. Adjacent arcs with the
+     * same owners are merged, including across the wraparound. Empty for counted and expected movements, and for modulo
+     * and maglev.
      */
     public List<Arc> arcs() {
         return arcs;
     }
 
-    /** The arcs whose keys change owner. */
+    /** Returns the arcs whose keys change owner. */
     public List<Arc> movedArcs() {
         return arcs().stream().filter(Arc::isMoved).toList();
     }
 
     /**
-     * What a change does to preference lists of {@code copies} nodes: which copies are created, kept and dropped.
-     * O(points of both × the length of a walk).
+     * Computes which copies are created, kept and dropped if each key is stored on {@code copies} nodes. Costs one
+     * preference list lookup per point.
      *
-     * @throws IllegalArgumentException if the key hashes differ, a side has no arcs, or copies is not positive
+     * @throws IllegalArgumentException if the key hashes differ, either placement does not consist of arcs, or
+     *     {@code copies} is not positive
      */
     public CopyMovement copies(int copies) {
         return copies(copies, copies);
     }
 
-    /** Like {@link #copies(int)}, for a change that also sets another number of copies. */
+    /** Like {@link #copies(int)}, for a change that also alters the number of copies. */
     public CopyMovement copies(int copiesBefore, int copiesAfter) {
-        int fewest = Math.min(copiesBefore, copiesAfter);
-        if (fewest < 1) {
-            throw new IllegalArgumentException("copies must be 1 or more (was " + fewest + ")");
+        int minCopies = Math.min(copiesBefore, copiesAfter);
+        if (minCopies < 1) {
+            throw new IllegalArgumentException("copies must be 1 or more (was " + minCopies + ")");
         }
-        requireOneHash(before, after);
+        requireSameKeyHash(before, after);
         if (!haveArcs(before, after)) {
-            throw new IllegalArgumentException("the movement of copies needs arcs on both sides (was "
-                    + types(before, after) + "): name two rings or tables of slots");
+            throw new IllegalArgumentException("the movement of copies needs two placements with arcs (was "
+                    + describeTypes(before, after) + "): use rings or slot tables");
         }
         return CopySweep.of(before, copiesBefore, after, copiesAfter);
     }

@@ -15,34 +15,34 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named place for keys. Its id is an opaque string and its only identity; address, zone, weight and points (virtual nodes) are
- * attributes.
+ * A server or shard that can own keys. A node is identified only by its id, an opaque string. It also has a weight and,
+ * optionally, an address, a zone and explicit points (virtual nodes).
  *
- * <p>Changing an attribute makes another node with the same id: {@code Node.of("cache-1").withWeight("2.5")}. Two nodes
- * are equal when the id and every attribute are. So <b>key your maps by {@link #id()}</b>: a {@code Map<Node, …>} does not
- * find a node after its weight, zone or address has changed. Immutable and thread-safe.
+ * <p>The {@code with} methods return a modified copy: {@code Node.of("cache-1").withWeight("2.5")}. Equality covers all
+ * properties, so <b>key your maps by {@link #id()}</b>: a {@code Map<Node, …>} no longer finds a node after its weight,
+ * zone or address changes. Immutable and thread-safe.
  */
 public final class Node {
 
-    /** The longest id, in bytes of UTF-8. */
+    /** The maximum length of an id, in UTF-8 bytes. */
     public static final int MAX_ID_BYTES = 4096;
 
-    /** The greatest weight. */
+    /** The maximum weight. */
     public static final BigDecimal MAX_WEIGHT = new BigDecimal("1000000000");
 
-    /** How many decimals a weight may have. */
+    /** The maximum number of decimal places in a weight. */
     public static final int MAX_WEIGHT_DECIMALS = 9;
 
-    /** The order of ids everywhere: unsigned order of their UTF-8 bytes, which is the order of their code points. */
+    /** The ordering of ids used throughout Clockwise: by unsigned UTF-8 bytes, which equals code point order. */
     public static final Comparator<String> ID_ORDER = Node::compareIds;
 
     /**
-     * The typed answer "no owner", given where a topology has no node of positive weight. Its id is empty, which no
-     * real node's id is.
+     * The sentinel that lookups return if a topology has no node with positive weight. Its id is empty, unlike that of
+     * any real node.
      */
     public static final Node NONE = new Node("", null, BigDecimal.ZERO, null, List.of(), Map.of());
 
-    private static final Pattern ATTRIBUTE = Pattern.compile("[a-z][A-Za-z0-9]{0,31}");
+    private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z][A-Za-z0-9]{0,31}");
 
     private final String id;
     private final @Nullable String address;
@@ -67,17 +67,20 @@ public final class Node {
     }
 
     /**
-     * A node of weight 1, without address and zone.
+     * Creates a node with weight 1 and no address or zone.
      *
-     * @param id any well-formed Unicode string of 1 to {@value #MAX_ID_BYTES} bytes in UTF-8
-     * @throws IllegalArgumentException if the id is empty, too long, or holds half of a surrogate pair
+     * @param id any well-formed Unicode string of 1 to {@value #MAX_ID_BYTES} UTF-8 bytes
+     * @throws IllegalArgumentException if the id is empty, is too long or contains an unpaired surrogate
      */
     public static Node of(String id) {
         requireText(() -> "node id", id);
         return new Node(id, null, BigDecimal.ONE, null, List.of(), Map.of());
     }
 
-    /** This node at another address, or without one. Moves no key in a native placement. */
+    /**
+     * Returns a copy with the given address, or none if null. In native placements the address does not affect key
+     * ownership.
+     */
     public Node withAddress(@Nullable String address) {
         if (address != null) {
             requireText(() -> "address of node " + quoted(id), address);
@@ -86,24 +89,26 @@ public final class Node {
     }
 
     /**
-     * This node with another weight.
+     * Returns a copy with the given weight.
      *
-     * @param weight from 0 (known but drained) to 10^9, with at most {@value #MAX_WEIGHT_DECIMALS} decimals
-     * @throws IllegalArgumentException if the weight is out of range or has too many decimals
+     * @param weight from 0 (drained: the node owns no keys) to 10^9, with at most {@value #MAX_WEIGHT_DECIMALS} decimal
+     *     places
+     * @throws IllegalArgumentException if the weight is out of range or has too many decimal places
      */
     public Node withWeight(BigDecimal weight) {
-        // The cheap tests come first: 1e999999999 is a legal BigDecimal whose expansion would not fit in memory.
-        boolean sane = weight.signum() >= 0 && weight.precision() - weight.scale() <= 11 && weight.scale() <= 100;
-        BigDecimal plain = sane ? weight.stripTrailingZeros() : weight;
-        if (!sane || plain.compareTo(MAX_WEIGHT) > 0 || plain.scale() > MAX_WEIGHT_DECIMALS) {
+        // Check the magnitude first: 1e999999999 is a legal BigDecimal whose expansion would not fit in memory.
+        boolean isBounded = weight.signum() >= 0 && weight.precision() - weight.scale() <= 11 && weight.scale() <= 100;
+        BigDecimal normalized = isBounded ? weight.stripTrailingZeros() : weight;
+        if (!isBounded || normalized.compareTo(MAX_WEIGHT) > 0 || normalized.scale() > MAX_WEIGHT_DECIMALS) {
             throw new IllegalArgumentException("weight of node " + quoted(id) + " must be from 0 to "
                     + MAX_WEIGHT.toPlainString() + " with at most " + MAX_WEIGHT_DECIMALS + " decimals (was " + weight
                     + ")");
         }
-        return new Node(id, address, plain.scale() < 0 ? plain.setScale(0) : plain, zone, points, attributes);
+        return new Node(
+                id, address, normalized.scale() < 0 ? normalized.setScale(0) : normalized, zone, points, attributes);
     }
 
-    /** This node with a weight given as a decimal, such as {@code "2.5"}; see {@link #withWeight(BigDecimal)}. */
+    /** Returns a copy with a decimal weight such as {@code "2.5"}; see {@link #withWeight(BigDecimal)}. */
     public Node withWeight(String weight) {
         try {
             return withWeight(new BigDecimal(weight));
@@ -113,20 +118,23 @@ public final class Node {
         }
     }
 
-    /** This node with a weight rounded to {@value #MAX_WEIGHT_DECIMALS} decimals; see {@link #withWeight(BigDecimal)}. */
+    /**
+     * Returns a copy with the weight rounded to {@value #MAX_WEIGHT_DECIMALS} decimal places; see
+     * {@link #withWeight(BigDecimal)}.
+     */
     public Node withWeight(double weight) {
-        // Rounding must not drain a node. The text of such a weight is refused, unless it is 0.
+        // A tiny weight must not round to 0 and drain the node. The String overload rejects it, but accepts 0.
         return weight >= 1e-9 && weight <= MAX_WEIGHT.doubleValue()
                 ? withWeight(BigDecimal.valueOf(weight).setScale(MAX_WEIGHT_DECIMALS, RoundingMode.HALF_UP))
                 : withWeight(Double.toString(weight));
     }
 
-    /** This node with a whole weight; see {@link #withWeight(BigDecimal)}. */
+    /** Returns a copy with an integer weight; see {@link #withWeight(BigDecimal)}. */
     public Node withWeight(long weight) {
         return withWeight(BigDecimal.valueOf(weight));
     }
 
-    /** This node in a zone (a failure domain), or in none: a node without a zone is a failure domain of its own. */
+    /** Returns a copy in the given zone (failure domain). If the zone is null, the node is its own failure domain. */
     public Node withZone(@Nullable String zone) {
         if (zone != null) {
             requireText(() -> "zone of node " + quoted(id), zone);
@@ -134,25 +142,24 @@ public final class Node {
         return new Node(id, address, weight, zone, points, attributes);
     }
 
-    /** This node with the points it owns in a ring whose points are given; other placements ignore them. */
+    /** Returns a copy with explicit points. Placements that generate their own points ignore them. */
     public Node withPoints(List<Position> points) {
         return new Node(
                 id, address, weight, zone, points.stream().sorted().distinct().toList(), attributes);
     }
 
     /**
-     * This node with an attribute: what the rule of another system must know of it beyond its id, such as its place in
-     * a list. Placements that do not ask for the attribute ignore it.
+     * Returns a copy with an attribute set. Attributes carry extra data that another system's placement rule needs,
+     * such as the node's index in a server list. Other placements ignore them.
      *
-     * @param name a lower-case letter, then up to 31 letters and digits
-     * @param value any text that an id could be; null takes the attribute away
-     * @throws IllegalArgumentException if the name or the value is not so
+     * @param name a lowercase letter followed by up to 31 letters and digits
+     * @param value any string that is valid as an id, or null to remove the attribute
+     * @throws IllegalArgumentException if the name or value is invalid
      */
     public Node withAttribute(String name, @Nullable String value) {
-        if (!ATTRIBUTE.matcher(name).matches()) {
-            throw new IllegalArgumentException("attribute of node " + quoted(id)
-                    + " must be named by a lower-case letter and up to 31 letters and digits (was " + quoted(name)
-                    + ")");
+        if (!ATTRIBUTE_NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("attribute name of node " + quoted(id)
+                    + " must be a lowercase letter followed by up to 31 letters and digits (was " + quoted(name) + ")");
         }
         Map<String, String> changed = new TreeMap<>(attributes);
         if (value == null) {
@@ -164,62 +171,65 @@ public final class Node {
         return new Node(id, address, weight, zone, points, Collections.unmodifiableMap(changed));
     }
 
-    /** This node without attributes. */
+    /** Returns a copy without attributes. */
     public Node withoutAttributes() {
         return attributes.isEmpty() ? this : new Node(id, address, weight, zone, points, Map.of());
     }
 
-    /** The identity. */
+    /** Returns the id that identifies this node. */
     public String id() {
         return id;
     }
 
-    /** Where the node listens, as written; null where none is known. */
+    /** Returns the address exactly as given, or null if there is none. */
     public @Nullable String address() {
         return address;
     }
 
-    /** The relative capacity; 0 means known but drained. Without trailing zeros. */
+    /** Returns the relative capacity, without trailing zeros. A weight of 0 means that the node is drained. */
     public BigDecimal weight() {
         return weight;
     }
 
-    /** The weight in units of 10^-{@value #MAX_WEIGHT_DECIMALS}, its last decimal: a whole number up to 10^18. */
+    /** Returns the weight multiplied by 10^{@value #MAX_WEIGHT_DECIMALS}, an integer of at most 10^18. */
     public long scaledWeight() {
         return weight.movePointRight(MAX_WEIGHT_DECIMALS).longValueExact();
     }
 
-    /** The failure domain; null where none is named. */
+    /** Returns the zone (failure domain), or null if there is none. */
     public @Nullable String zone() {
         return zone;
     }
 
-    /** The given points, sorted; empty where the rule makes them. */
+    /** Returns the explicit points in ascending order; empty if the placement rule generates them. */
     public List<Position> points() {
         return points;
     }
 
-    /** What other systems' rules must know of the node, by name in the order of names; empty in a native placement. */
+    /** Returns all {@linkplain #withAttribute attributes}, sorted by name. */
     public Map<String, String> attributes() {
         return attributes;
     }
 
-    /** The value of an attribute; null where the node has none of that name. */
+    /** Returns the value of an attribute, or null if it is not set. */
     public @Nullable String attribute(String name) {
         return attributes.get(name);
     }
 
-    /** Whether the node takes keys: its weight is above zero. */
+    /** Returns whether the weight is positive, so that the node can own keys. */
     public boolean isActive() {
         return weight.signum() > 0;
     }
 
-    /** Whether this is {@link #NONE}. */
+    /** Returns whether this is {@link #NONE}. */
     public boolean isNone() {
         return id.isEmpty();
     }
 
-    /** Whether {@code other} is placed as this one is: all but the address is equal. */
+    /**
+     * Returns whether {@code other} equals this node in everything that affects placement, that is, everything except
+     * the address.
+     */
     public boolean placedAs(Node other) {
         return id.equals(other.id)
                 && weight.compareTo(other.weight) == 0
@@ -228,17 +238,17 @@ public final class Node {
                 && attributes.equals(other.attributes);
     }
 
-    /** The id as messages show it: in quotes, on one line, with control characters escaped and a long id cut. */
+    /** Returns the id formatted for messages: quoted, with control characters escaped, and truncated if long. */
     public String quotedId() {
         return quoted(id);
     }
 
-    /** Text in quotes, on one line, with control characters escaped and a long text cut, for messages. */
+    /** Quotes text for a message, escaping control characters and truncating long text. */
     static String quoted(String id) {
         StringBuilder text = new StringBuilder("\"");
         id.codePoints().limit(60).forEach(c -> {
-            boolean shown = c >= ' ' && c != 127 && Character.getType(c) != Character.SURROGATE;
-            if (shown) {
+            boolean isPrintable = c >= ' ' && c != 127 && Character.getType(c) != Character.SURROGATE;
+            if (isPrintable) {
                 text.appendCodePoint(c);
             } else {
                 text.append(String.format(Locale.ROOT, "\\u%04x", c));
@@ -248,17 +258,17 @@ public final class Node {
                 .toString();
     }
 
-    private static void requireText(Supplier<String> what, String text) {
+    private static void requireText(Supplier<String> label, String text) {
         if (text.isEmpty()) {
-            throw new IllegalArgumentException(what.get() + " must not be empty");
+            throw new IllegalArgumentException(label.get() + " must not be empty");
         }
         if (text.length() > MAX_ID_BYTES || text.getBytes(StandardCharsets.UTF_8).length > MAX_ID_BYTES) {
-            throw new IllegalArgumentException(what.get() + " must be at most " + MAX_ID_BYTES + " bytes of UTF-8 (was "
-                    + text.length() + " characters: " + quoted(text) + ")");
+            throw new IllegalArgumentException(label.get() + " must be at most " + MAX_ID_BYTES
+                    + " bytes of UTF-8 (was " + text.length() + " characters: " + quoted(text) + ")");
         }
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw new IllegalArgumentException(what.get() + " must be well-formed Unicode (was " + quoted(text)
-                    + " with half of a surrogate pair)");
+            throw new IllegalArgumentException(label.get() + " must be well-formed Unicode (was " + quoted(text)
+                    + ", with an unpaired surrogate)");
         }
     }
 

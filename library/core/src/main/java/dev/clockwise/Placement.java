@@ -10,16 +10,16 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * The function from a key to its owner and to its preference list, for one topology.
+ * Maps keys to nodes for one topology. Each key has an owner and a <em>preference list</em>: the owner followed by the
+ * nodes that should store its replicas.
  *
- * <p>Total: any key of any bytes has an answer, which is {@link Node#NONE} (or an empty list) where no node has a
- * positive weight; no lookup of a key throws. A text key is its UTF-8 bytes. Immutable, so that a lookup sees one whole
- * topology; thread-safe without locks. {@code owner} allocates nothing where the key hash does not ({@link
- * PositionHash}).
+ * <p>Any byte sequence is a valid key, and key lookups never throw. If no node has a positive weight, the result is
+ * {@link Node#NONE} or an empty list. String keys are hashed as UTF-8. Placements are immutable and thread-safe without
+ * locking. {@code owner} does not allocate unless the {@linkplain PositionHash key hash} does.
  *
- * <p>A node that joins takes keys from others and gives none, and one that leaves gives its keys and takes none; but
- * {@code maglev} and slots with a capacity also move a few keys between the others, and {@code modulo} most. {@link
- * Movement#needless} reports how many.
+ * <p>Adding a node moves keys only to that node, and removing a node moves only its keys. The exceptions are
+ * {@code maglev} and capacity-limited slots, which also move a few keys between other nodes, and {@code modulo}, which
+ * moves most keys. {@link Movement#needless} reports how many.
  *
  * <pre>{@code
  * Placement ring = Placement.ring("cache-1", "cache-2", "cache-3");
@@ -31,71 +31,75 @@ import java.util.Collection;
 public interface Placement {
 
     /**
-     * The placement of a topology by its rule.
+     * Builds the placement for a topology, using the topology's rule.
      *
-     * @throws IllegalArgumentException if the rule cannot place these nodes, or a cap is passed; nothing is built then
+     * @throws IllegalArgumentException if the rule cannot place the nodes or a size limit would be exceeded
      */
     static Placement of(Topology topology) {
         return topology.rule().place(topology);
     }
 
     /**
-     * A native ring, version 1, over nodes of weight 1: 160 points a node, XXH3-64. Lookup O(1); at most 35 bytes a
-     * point. Consistent hashing: Karger et al., STOC 1997, DOI 10.1145/258533.258660.
+     * Builds a native ring (version 1) of nodes with weight 1, using 160 points per node and XXH3-64. Lookups are O(1),
+     * and each point uses at most 35 bytes. See Karger et al., STOC 1997, DOI 10.1145/258533.258660.
      */
     static Placement ring(String... ids) {
         return ring(Arrays.stream(ids).map(Node::of).toArray(Node[]::new));
     }
 
-    /** A native ring over nodes with these ids; see {@link #ring(String...)}. */
+    /** Builds a native ring of nodes with the given ids; see {@link #ring(String...)}. */
     static Placement ring(Collection<String> ids) {
         return ring(ids.toArray(String[]::new));
     }
 
-    /** A native ring, version 1, over these nodes; see {@link #ring(String...)}. */
+    /** Builds a native ring of the given nodes; see {@link #ring(String...)}. */
     static Placement ring(Node... nodes) {
         return of(Topology.of(nodes));
     }
 
-    /** The baseline: position modulo the number of nodes, which remaps nearly all keys when that number changes. */
+    /**
+     * Builds a placement that takes the hash modulo the node count. It is a baseline for comparison: nearly all keys
+     * move when the count changes.
+     */
     static Placement modulo(String... ids) {
         return of(
                 Topology.of(ModuloRule.NATIVE, Arrays.stream(ids).map(Node::of).toList()));
     }
 
-    /** The topology that is placed. */
+    /** Returns the topology that this placement was built from. */
     Topology topology();
 
     /**
-     * How a key becomes a position. Placements with equal key hashes can be compared exactly, if keys {@linkplain
-     * #hasPositions() have positions}; otherwise this is how a key becomes a score together with a node's name.
+     * Returns the hash that maps keys to positions. Exact comparison of two placements requires equal key hashes. If
+     * this placement does not {@linkplain #hasPositions() use positions}, this is the hash that scores each combination
+     * of key and node name.
      */
     PositionHash keyHash();
 
-    /** Who owns which positions: what balance and movement are worked out from. */
+    /** Returns the assignment of positions to nodes, from which balance and movement are computed. */
     Ownership ownership();
 
-    /** What this placement holds in memory, as predicted before it was built. */
+    /** Returns the memory footprint, as computed before this placement was built. */
     Footprint footprint();
 
-    /** The owner of the key that is a range of bytes. */
+    /** Returns the owner of the key in the given byte range. */
     Node owner(byte[] bytes, int offset, int length);
 
-    /** The owner of a key. */
+    /** Returns the owner of a key. */
     default Node owner(byte[] key) {
         return owner(key, 0, key.length);
     }
 
-    /** The owner of a text key. */
+    /** Returns the owner of a string key. */
     default Node owner(String key) {
         Utf8 bytes = Utf8.of(key);
         return owner(bytes.bytes(), 0, bytes.length());
     }
 
     /**
-     * The owner of the key that a buffer holds from its position to its limit, which stay as they are. A buffer without
-     * an array that can be had, such as a direct one, is read through a buffer of the calling thread, which keeps at
-     * most 64 KiB; so nothing is allocated up to that length.
+     * Returns the owner of the key between the buffer's position and limit, without changing either. A buffer with no
+     * accessible array, such as a direct buffer, is copied to a thread-local array, so keys of up to 64 KiB need no
+     * allocation.
      */
     default Node owner(ByteBuffer key) {
         if (key.hasArray()) {
@@ -105,148 +109,150 @@ public interface Placement {
     }
 
     /**
-     * Whether a key's position decides its owner: in every placement but those {@linkplain
-     * dev.clockwise.placement.KeyedRule by whole keys}, in which what is asked of a position throws.
+     * Returns whether a key's hash position alone determines its owner. This is false only for placements that
+     * {@linkplain dev.clockwise.placement.KeyedRule hash the key once per node}, whose position-based methods throw.
      */
     default boolean hasPositions() {
         return true;
     }
 
     /**
-     * The owner of a position, for callers that hash themselves.
+     * Returns the owner of a position, for callers that compute their own hashes.
      *
      * @param position an unsigned integer, taken modulo the size of the space
-     * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
+     * @throws UnsupportedOperationException if {@link #hasPositions()} is false
      */
     Node ownerAt(long position);
 
     /**
-     * The owner of a position in a space of any size, taken modulo that size.
+     * Returns the owner of a position of up to 128 bits, taken modulo the size of the space.
      *
-     * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
+     * @throws UnsupportedOperationException if {@link #hasPositions()} is false
      */
     Node ownerAt(Position position);
 
     /**
-     * The preference list of the key that is a range of bytes: min({@code copies}, active nodes) distinct nodes, owner
-     * first, zones spread. Losing a node takes out at most that node and lets in at most one; but of {@code maglev},
-     * {@code modulo} and slots with a capacity it may change more of a list.
+     * Returns the preference list of the key in the given byte range: min({@code copies}, active nodes) distinct nodes,
+     * owner first, spread across zones. Removing a node from the topology replaces at most that node in the list,
+     * except with {@code maglev}, {@code modulo} and capacity-limited slots.
      *
      * @throws IllegalArgumentException if {@code copies} is negative
      */
     PreferenceList owners(byte[] bytes, int offset, int length, int copies);
 
-    /** The preference list of a key, with as many copies as the topology has {@linkplain Topology#replicas replicas}. */
+    /** Returns the preference list of a key, using the topology's {@linkplain Topology#replicas replication factor}. */
     default PreferenceList owners(byte[] key) {
         return owners(key, topology().replicas());
     }
 
-    /** The preference list of a text key; see {@link #owners(byte[])}. */
+    /** Returns the preference list of a string key; see {@link #owners(byte[])}. */
     default PreferenceList owners(String key) {
         return owners(key, topology().replicas());
     }
 
-    /** The preference list of a key; see {@link #owners(byte[], int, int, int)}. */
+    /** Returns the preference list of a key; see {@link #owners(byte[], int, int, int)}. */
     default PreferenceList owners(byte[] key, int copies) {
         return owners(key, 0, key.length, copies);
     }
 
-    /** The preference list of a text key; see {@link #owners(byte[], int, int, int)}. */
+    /** Returns the preference list of a string key; see {@link #owners(byte[], int, int, int)}. */
     default PreferenceList owners(String key, int copies) {
         Utf8 bytes = Utf8.of(key);
         return owners(bytes.bytes(), 0, bytes.length(), copies);
     }
 
     /**
-     * Writes the preference list of the key that is a range of bytes, of as many copies as the array has room for, and
-     * returns how many nodes that are; what the array holds behind them stays.
+     * Writes up to {@code result.length} nodes of a key's preference list into the array and returns the number
+     * written. The remaining elements are unchanged.
      *
-     * <p>Where {@code owner} allocates nothing, neither does this in rings, maglev and modulo, nor for lists that are
-     * {@linkplain #withLists kept}. The same holds in slots and slot tables for up to as many copies as the
-     * topology has {@linkplain Topology#replicas replicas}.
+     * <p>Provided that {@code owner} does not allocate, neither does this method for rings, maglev, modulo and
+     * {@linkplain #withLists precomputed lists}, or for slots and slot tables up to the topology's
+     * {@linkplain Topology#replicas replication factor}.
      */
-    default int owners(byte[] bytes, int offset, int length, Node[] into) {
-        return owners(bytes, offset, length, into.length).copyInto(into);
+    default int owners(byte[] bytes, int offset, int length, Node[] result) {
+        return owners(bytes, offset, length, result.length).copyInto(result);
     }
 
     /** Writes the preference list of a key; see {@link #owners(byte[], int, int, Node[])}. */
-    default int owners(byte[] key, Node[] into) {
-        return owners(key, 0, key.length, into);
+    default int owners(byte[] key, Node[] result) {
+        return owners(key, 0, key.length, result);
     }
 
-    /** Writes the preference list of a text key; see {@link #owners(byte[], int, int, Node[])}. */
-    default int owners(String key, Node[] into) {
+    /** Writes the preference list of a string key; see {@link #owners(byte[], int, int, Node[])}. */
+    default int owners(String key, Node[] result) {
         Utf8 bytes = Utf8.of(key);
-        return owners(bytes.bytes(), 0, bytes.length(), into);
+        return owners(bytes.bytes(), 0, bytes.length(), result);
     }
 
     /**
-     * Writes the preference list of a position, taken modulo the size of the space; see {@link #owners(byte[], int,
-     * int, Node[])}.
+     * Writes the preference list of a position, taken modulo the size of the space; see
+     * {@link #owners(byte[], int, int, Node[])}.
      *
-     * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
+     * @throws UnsupportedOperationException if {@link #hasPositions()} is false
      */
-    default int ownersAt(long position, Node[] into) {
-        return ownersAt(Position.of(position), into.length).copyInto(into);
+    default int ownersAt(long position, Node[] result) {
+        return ownersAt(Position.of(position), result.length).copyInto(result);
     }
 
     /**
-     * This placement with the preference list of so many copies kept for each cell: {@code owners} of up to that many
-     * copies then reads it and walks nowhere. Longer lists are worked out as before. Slots {@linkplain
-     * dev.clockwise.placement.Slots keep short lists} without this call, each from its first use on.
+     * Returns an equivalent placement with a preference list of {@code copies} nodes precomputed for each cell (arc,
+     * slot or table entry). Lists up to that length become table lookups; longer lists are still computed on demand.
+     * {@linkplain dev.clockwise.placement.Slots Slots} cache short lists lazily even without this call.
      *
-     * <p>O(cells) lists to build; beside this placement 2 bytes a copy and cell, 4 over more than 65,535 nodes, as {@link
-     * #footprint()} then reports. {@link #changedTo} keeps lists too.
+     * <p>The lists take 2 bytes per copy and cell, or 4 with more than 65,535 nodes, and are included in
+     * {@link #footprint()}. Placements derived with {@link #changedTo} also precompute their lists.
      *
-     * @throws UnsupportedOperationException if the placement has no cells ({@link dev.clockwise.placement.ExpectedOwnership})
-     * @throws IllegalArgumentException if {@code copies} is below 1
+     * @throws UnsupportedOperationException if the placement has no cells
+     *     ({@link dev.clockwise.placement.ExpectedOwnership})
+     * @throws IllegalArgumentException if {@code copies} is less than 1
      */
     default Placement withLists(int copies) {
-        throw new UnsupportedOperationException("lists can be kept where a placement has cells; "
-                + topology().rule().type() + " has none: ask it for each list");
+        throw new UnsupportedOperationException(topology().rule().type()
+                + " has no arcs or slots, so its preference lists cannot be precomputed: call owners for each key");
     }
 
     /**
-     * The preference list of a position, taken modulo the size of the space; see {@link #owners(byte[], int, int,
-     * int)}.
+     * Returns the preference list of a position, taken modulo the size of the space; see
+     * {@link #owners(byte[], int, int, int)}.
      *
-     * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
+     * @throws UnsupportedOperationException if {@link #hasPositions()} is false
      */
     PreferenceList ownersAt(Position position, int copies);
 
-    /**
-     * The whole way from a key to its copies: hash, position, point, walk. Rebuilds the points: O(points log points).
-     */
+    /** Traces how a key maps to its preference list. This regenerates the points, so it costs O(points log points). */
     Explanation explain(byte[] key, int copies);
 
-    /** The whole way from a text key to its copies; see {@link #explain(byte[], int)}. */
+    /** Traces how a string key maps to its preference list; see {@link #explain(byte[], int)}. */
     default Explanation explain(String key, int copies) {
         return explain(Utf8.of(key).toArray(), copies);
     }
 
     /**
-     * The whole way from a position, as {@link #explain(byte[], int)} without the hash.
+     * Like {@link #explain(byte[], int)}, but starts from a position instead of a key.
      *
-     * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
+     * @throws UnsupportedOperationException if {@link #hasPositions()} is false
      */
     Explanation explainAt(Position position, int copies);
 
-    /** The placement with one more node; see {@link Topology#plus}. */
+    /** Returns a placement with the node added; see {@link Topology#plus}. */
     default Placement plus(Node node) {
         return changedTo(topology().plus(node));
     }
 
-    /** The placement without the node of that id; see {@link Topology#minus}. */
+    /** Returns a placement with the node removed; see {@link Topology#minus}. */
     default Placement minus(String id) {
         return changedTo(topology().minus(id));
     }
 
-    /** The placement with a node changed; see {@link Topology#with}. */
+    /** Returns a placement with the node of the same id replaced; see {@link Topology#with}. */
     default Placement with(Node node) {
         return changedTo(topology().with(node));
     }
 
-    /** The placement of another topology; faster than {@link #of} where the rule can patch this one. */
+    /**
+     * Returns the placement for another topology. Faster than {@link #of} if the rule can reuse parts of this
+     * placement.
+     */
     default Placement changedTo(Topology topology) {
         return topology.rule().patch(this, topology);
     }

@@ -4,64 +4,72 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How keys are placed on the nodes of a topology: the kind of placement with its options, as data.
+ * A placement algorithm together with its options.
  *
- * <p>Implementations are immutable, equal when all their options are, and thread-safe.
+ * <p>Implementations are immutable and thread-safe, and are equal if all their options are equal.
  */
 public interface PlacementRule {
 
-    /** The word that documents use for this kind, such as {@code ring}. */
+    /** Returns the type name used in topology documents, such as {@code ring}. */
     String type();
 
-    /** The options that decide where a key goes, as {@code name=value} in a fixed order. Fingerprints cover them. */
+    /**
+     * Returns the options that affect key ownership, as {@code name=value} strings in a fixed order. They are part of
+     * the fingerprints.
+     */
     List<String> canonical();
 
-    /** {@link #canonical} plus the options that decide no owner, such as a cap. The document fingerprint covers them. */
+    /**
+     * Returns {@link #canonical} plus the options that do not affect ownership, such as size limits. They are part of
+     * the document fingerprint.
+     */
     default List<String> allOptions() {
         return canonical();
     }
 
     /**
-     * The space in which each node names its own points ({@link Node#points()}); empty where the rule makes its own.
+     * Returns the space of the nodes' {@linkplain Node#points() explicit points}, or empty if this rule does not use
+     * explicit points.
      */
     default Optional<Space> spaceOfGivenPoints() {
         return Optional.empty();
     }
 
     /**
-     * The names of the {@linkplain Node#attribute attributes} that this rule reads. Most native rules read none.
+     * Returns the names of the node {@linkplain Node#attribute attributes} that this rule uses. Most native rules use
+     * none.
      */
     default List<String> attributes() {
         return List.of();
     }
 
     /**
-     * The rule that does the work for {@code topology}. Most rules answer with themselves. A dialect answers with the
-     * ring, table or ranking that it stands for.
+     * Returns the underlying rule for {@code topology}. Most rules return themselves; a dialect returns the ring, table
+     * or ranking that implements it.
      */
     default PlacementRule resolve(Topology topology) {
         return this;
     }
 
     /**
-     * Whether a planner chooses the points of the nodes, and not the user. Then a node with other points counts as
-     * unchanged in a {@link Movement}.
+     * Returns whether points are chosen by a planner rather than by the user. If so, {@link Movement} treats a node as
+     * unchanged even if its points differ.
      */
     default boolean isPlanned() {
         return false;
     }
 
     /**
-     * What the placement of {@code topology} will hold in memory. O(nodes); builds nothing.
+     * Computes the memory that the placement of {@code topology} would need, without building it. O(nodes).
      *
-     * @throws IllegalArgumentException if this rule cannot place these nodes
+     * @throws IllegalArgumentException if this rule cannot place the nodes
      */
     Footprint footprint(Topology topology);
 
     /**
-     * Refuses a topology that this rule cannot place. Builds nothing.
+     * Checks that this rule can place a topology, without building the placement.
      *
-     * @throws IllegalArgumentException as {@link #place}
+     * @throws IllegalArgumentException if {@link #place} would throw
      */
     default void check(Topology topology) {
         Footprint unused = footprint(topology);
@@ -70,15 +78,14 @@ public interface PlacementRule {
     /**
      * Builds the placement of {@code topology}.
      *
-     * @throws IllegalArgumentException if this rule cannot place these nodes, or a cap is passed; nothing is built then
+     * @throws IllegalArgumentException if this rule cannot place the nodes or a size limit would be exceeded
      */
     Placement place(Topology topology);
 
     /**
-     * Builds the placement of {@code after}: what {@link #place} builds, faster where parts of {@code before} can be
-     * kept.
+     * Builds the same placement as {@code place(after)}, reusing parts of {@code before} if possible.
      *
-     * @throws IllegalArgumentException as {@link #place}
+     * @throws IllegalArgumentException if {@link #place} would throw
      */
     default Placement patch(Placement before, Topology after) {
         return place(after);

@@ -3,10 +3,10 @@ package dev.clockwise;
 import java.math.BigInteger;
 
 /**
- * A place in a rule's space of hash values: an unsigned integer below 2^128.
+ * A position in a hash space: an unsigned integer below 2^128.
  *
- * <p>Native placements use the lower 64 bits only. Cassandra and rings on a whole MD5 digest need the others.
- * Immutable and thread-safe. Ordered as unsigned integers.
+ * <p>Native placements use only the lower 64 bits. Cassandra and rings that use a full MD5 digest need more. Positions
+ * are ordered as unsigned integers. Immutable and thread-safe.
  *
  * @param high the upper 64 bits, unsigned
  * @param low the lower 64 bits, unsigned
@@ -15,15 +15,15 @@ public record Position(long high, long low) implements Comparable<Position> {
 
     private static final BigInteger TWO_64 = BigInteger.ONE.shiftLeft(64);
 
-    /** The position {@code unsigned}, read as an unsigned 64-bit integer. */
+    /** Creates a position from an unsigned 64-bit integer. */
     public static Position of(long unsigned) {
         return new Position(0, unsigned);
     }
 
     /**
-     * The position {@code value}.
+     * Creates a position from an integer.
      *
-     * @throws IllegalArgumentException if the value is negative or 2^128 or more
+     * @throws IllegalArgumentException if the value is negative or at least 2^128
      */
     public static Position of(BigInteger value) {
         if (value.signum() < 0 || value.bitLength() > 128) {
@@ -33,17 +33,17 @@ public record Position(long high, long low) implements Comparable<Position> {
     }
 
     /**
-     * Reads a position as people write it: decimal ({@code 12}) or hexadecimal ({@code 0x0c}).
+     * Parses a decimal ({@code 12}) or hexadecimal ({@code 0x0c}) position.
      *
-     * @throws IllegalArgumentException if the text is neither, or out of range
+     * @throws IllegalArgumentException if the text is malformed or out of range
      */
     public static Position parse(String text) {
         boolean hex = text.startsWith("0x") || text.startsWith("0X");
         String digits = hex ? text.substring(2) : text;
-        boolean plain = !digits.isEmpty()
+        boolean isValid = !digits.isEmpty()
                 && digits.length() <= 40
                 && digits.chars().allMatch(c -> c < 128 && Character.digit(c, hex ? 16 : 10) >= 0);
-        if (!plain) {
+        if (!isValid) {
             throw new IllegalArgumentException(
                     "a position must be a decimal or 0x hexadecimal integer from 0 to 2^128 - 1 (was \"" + text
                             + "\")");
@@ -51,41 +51,41 @@ public record Position(long high, long low) implements Comparable<Position> {
         return of(new BigInteger(digits, hex ? 16 : 10));
     }
 
-    /** This position as an unsigned integer of any size. */
+    /** Returns this position as a non-negative integer. */
     public BigInteger toBigInteger() {
         BigInteger lower = unsigned(low);
         return high == 0 ? lower : unsigned(high).shiftLeft(64).add(lower);
     }
 
-    /** The sum, modulo 2^128. */
+    /** Returns the sum, modulo 2^128. */
     public Position plus(Position other) {
         long sum = low + other.low;
         return new Position(high + other.high + (Long.compareUnsigned(sum, low) < 0 ? 1 : 0), sum);
     }
 
-    /** The difference, modulo 2^128. */
+    /** Returns the difference, modulo 2^128. */
     public Position minus(Position other) {
         return new Position(high - other.high - (Long.compareUnsigned(low, other.low) < 0 ? 1 : 0), low - other.low);
     }
 
-    /** What is left after dividing by a positive number. */
+    /** Returns the remainder after division by a positive number. */
     public long remainder(long divisor) {
         return high == 0
                 ? Long.remainderUnsigned(low, divisor)
                 : toBigInteger().mod(BigInteger.valueOf(divisor)).longValue();
     }
 
-    /** The position after this one, modulo 2^128. */
+    /** Returns the next position, modulo 2^128. */
     public Position next() {
         return plus(of(1));
     }
 
-    /** The position before this one, modulo 2^128. */
+    /** Returns the previous position, modulo 2^128. */
     public Position previous() {
         return minus(of(1));
     }
 
-    /** The unsigned value of the 64 bits of {@code bits}. */
+    /** Interprets a long as unsigned. */
     static BigInteger unsigned(long bits) {
         BigInteger signed = BigInteger.valueOf(bits);
         return bits >= 0 ? signed : signed.add(TWO_64);
@@ -97,7 +97,7 @@ public record Position(long high, long low) implements Comparable<Position> {
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /** Hexadecimal without padding, such as {@code 0x1f}; {@link Space#format} pads to a space's width. */
+    /** Returns unpadded hexadecimal, such as {@code 0x1f}. Use {@link Space#format} to pad to the width of a space. */
     @Override
     public String toString() {
         return "0x" + toBigInteger().toString(16);

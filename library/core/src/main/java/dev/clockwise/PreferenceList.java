@@ -7,10 +7,10 @@ import java.util.RandomAccess;
 import java.util.Set;
 
 /**
- * The first R distinct nodes for a key, owner first, zones spread.
+ * The distinct nodes that should store a key, owner first, spread across zones.
  *
- * <p>A node without a zone is a failure domain of its own. Where there are fewer nodes than copies asked for, or fewer
- * zones, the list is {@linkplain #isDegraded() degraded}: flagged, not refused. Immutable and thread-safe.
+ * <p>A node without a zone is its own failure domain. If there are fewer nodes or zones than requested copies, the list
+ * is still returned but is {@linkplain #isDegraded() degraded}. Immutable and thread-safe.
  */
 public final class PreferenceList extends AbstractList<Node> implements RandomAccess {
 
@@ -22,38 +22,38 @@ public final class PreferenceList extends AbstractList<Node> implements RandomAc
         this.requested = requested;
     }
 
-    /** The list of {@code nodes}, of which {@code requested} were asked for. */
+    /** Creates a list of the given nodes for a lookup that requested {@code requested} copies. */
     public static PreferenceList of(Node[] nodes, int requested) {
         return new PreferenceList(nodes.clone(), requested);
     }
 
-    /** Writes the nodes into an array that has room for them, and returns how many they are. */
-    public int copyInto(Node[] into) {
-        System.arraycopy(nodes, 0, into, 0, nodes.length);
+    /** Copies the nodes into an array, which must be large enough, and returns their number. */
+    public int copyInto(Node[] destination) {
+        System.arraycopy(nodes, 0, destination, 0, nodes.length);
         return nodes.length;
     }
 
-    /** How many copies were asked for. */
+    /** Returns the number of copies requested. */
     public int requested() {
         return requested;
     }
 
-    /** How many failure domains the nodes lie in: the number of zones, a node without a zone counting as one. */
+    /** Returns the number of distinct zones in this list, counting each node without a zone separately. */
     public int zones() {
-        Set<String> named = new HashSet<>();
-        int unnamed = 0;
+        Set<String> distinctZones = new HashSet<>();
+        int nodesWithoutZone = 0;
         for (Node node : nodes) {
             String zone = node.zone();
             if (zone == null) {
-                unnamed++;
+                nodesWithoutZone++;
             } else {
-                named.add(zone);
+                distinctZones.add(zone);
             }
         }
-        return named.size() + unnamed;
+        return distinctZones.size() + nodesWithoutZone;
     }
 
-    /** Whether losing one node or one zone loses more than one of the copies asked for, or fewer were to be had. */
+    /** Returns whether the list has fewer nodes than requested, or has two nodes in the same zone. */
     public boolean isDegraded() {
         return zones() < requested;
     }

@@ -1,26 +1,26 @@
 package dev.clockwise;
 
 /**
- * A node that its placement cannot take as it is. The message reports what, the value, the limit and the remedy; this
- * reports which node, so that a document can name the line.
+ * Thrown when a placement rule rejects a node. It identifies the node and field so that a parser can report the
+ * offending line.
  */
 public final class RefusedNodeException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1;
 
-    /** Stands for the points that a node names, whatever their field is called in a document. */
+    /** The {@link #field} value for a node's explicit points, regardless of the field's name in a document. */
     public static final String POINTS = "points";
 
-    /** Stands for a node's weight. */
+    /** The {@link #field} value for a node's weight. */
     public static final String WEIGHT = "weight";
 
     private final String id;
     private final String field;
 
     /**
-     * The refusal of a node.
+     * Creates an exception for the given node.
      *
-     * @param field what of the node is at fault: {@link #POINTS}, {@link #WEIGHT} or the name of an attribute
+     * @param field the offending field: {@link #POINTS}, {@link #WEIGHT} or an attribute name
      */
     public RefusedNodeException(Node node, String field, String message) {
         super(message);
@@ -28,19 +28,21 @@ public final class RefusedNodeException extends IllegalArgumentException {
         this.field = field;
     }
 
-    /** The same with what brought it about. */
+    /** Creates an exception for the given node, with a cause. */
     public RefusedNodeException(Node node, String field, String message, Throwable cause) {
         super(message, cause);
         this.id = node.id();
         this.field = field;
     }
 
-    /** The id of the node. */
+    /** Returns the id of the rejected node. */
     public String id() {
         return id;
     }
 
-    /** What of it is at fault: {@link #POINTS}, {@link #WEIGHT} or the name of an attribute, which it may lack. */
+    /**
+     * Returns the offending field: {@link #POINTS}, {@link #WEIGHT}, or the name of an invalid or missing attribute.
+     */
     public String field() {
         return field;
     }

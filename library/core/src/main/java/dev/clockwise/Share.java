@@ -6,14 +6,15 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * An exact, non-negative fraction: of the space that a node owns, or of the keys that move.
+ * An exact non-negative fraction, such as the part of the hash space that a node owns or the part of the keys that
+ * move.
  *
- * <p>The numerator is kept as counted (positions, or keys) and is not reduced; equality and order are by value, so 1/2
- * equals 2/4. A share may exceed 1 where it counts copies. Immutable and thread-safe.
+ * <p>Fractions are not reduced, so the numerator remains a count of positions or keys. Equality and ordering are by
+ * value: 1/2 equals 2/4. A share may exceed 1 if it counts copies. Immutable and thread-safe.
  */
 public final class Share implements Comparable<Share> {
 
-    /** Nothing: 0/1. */
+    /** The share 0/1. */
     public static final Share ZERO = new Share(BigInteger.ZERO, BigInteger.ONE);
 
     private final BigInteger numerator;
@@ -25,7 +26,7 @@ public final class Share implements Comparable<Share> {
     }
 
     /**
-     * The fraction {@code numerator / denominator}; by convention 0/0 is 0, the share of nothing.
+     * Creates the fraction {@code numerator / denominator}. By convention, 0/0 is zero.
      *
      * @throws IllegalArgumentException if either is negative, or only the denominator is zero
      */
@@ -36,29 +37,29 @@ public final class Share implements Comparable<Share> {
         }
         if (denominator.signum() == 0) {
             if (numerator.signum() != 0) {
-                throw new IllegalArgumentException("a share needs a positive whole (was " + numerator + "/0)");
+                throw new IllegalArgumentException("a share needs a positive denominator (was " + numerator + "/0)");
             }
             return ZERO;
         }
         return new Share(numerator, denominator);
     }
 
-    /** The fraction {@code numerator / denominator}, as {@link #of(BigInteger, BigInteger)}. */
+    /** Creates a fraction; see {@link #of(BigInteger, BigInteger)}. */
     public static Share of(long numerator, long denominator) {
         return of(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
     }
 
-    /** The counted part: positions or keys. */
+    /** Returns the numerator, typically a number of positions or keys. */
     public BigInteger numerator() {
         return numerator;
     }
 
-    /** The whole: the size of the space, or the number of keys. */
+    /** Returns the denominator, typically the size of the space or the total number of keys. */
     public BigInteger denominator() {
         return denominator;
     }
 
-    /** The exact sum. */
+    /** Returns the exact sum. */
     public Share plus(Share other) {
         if (denominator.equals(other.denominator)) {
             return new Share(numerator.add(other.numerator), denominator);
@@ -74,19 +75,19 @@ public final class Share implements Comparable<Share> {
                 denominator.multiply(other.denominator));
     }
 
-    /** The exact difference, or zero where {@code other} is the greater. */
+    /** Returns the exact difference, or zero if {@code other} is greater. */
     public Share minusOrZero(Share other) {
         BigInteger difference = numerator.multiply(other.denominator).subtract(other.numerator.multiply(denominator));
         return difference.signum() <= 0 ? ZERO : new Share(difference, denominator.multiply(other.denominator));
     }
 
-    /** The exact product. */
+    /** Returns the exact product. */
     public Share times(Share other) {
         return new Share(numerator.multiply(other.numerator), denominator.multiply(other.denominator));
     }
 
     /**
-     * The exact quotient.
+     * Returns this share divided by {@code other}.
      *
      * @throws IllegalArgumentException if {@code other} is zero
      */
@@ -94,25 +95,27 @@ public final class Share implements Comparable<Share> {
         return of(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
-    /** The same value with the smallest terms. */
+    /** Returns this fraction in lowest terms. */
     public Share reduced() {
-        BigInteger common = numerator.gcd(denominator);
-        return new Share(numerator.divide(common), denominator.divide(common));
+        BigInteger gcd = numerator.gcd(denominator);
+        return new Share(numerator.divide(gcd), denominator.divide(gcd));
     }
 
-    /** Whether this is nothing. */
+    /** Returns whether this share is zero. */
     public boolean isZero() {
         return numerator.signum() == 0;
     }
 
-    /** The nearest double. */
+    /** Returns the nearest double. */
     public double toDouble() {
         return new BigDecimal(numerator)
                 .divide(new BigDecimal(denominator), MathContext.DECIMAL128)
                 .doubleValue();
     }
 
-    /** As a percentage for people, such as {@code "21.5 %"}: {@code digits} decimals, rounded half up. */
+    /**
+     * Formats this share as a percentage such as {@code "21.5 %"}, rounded half up to {@code digits} decimal places.
+     */
     public String toPercent(int digits) {
         return new BigDecimal(numerator.multiply(BigInteger.valueOf(100)))
                         .divide(new BigDecimal(denominator), digits, RoundingMode.HALF_UP)
@@ -134,16 +137,19 @@ public final class Share implements Comparable<Share> {
 
     @Override
     public int hashCode() {
-        Share least = reduced();
-        return 31 * least.numerator.hashCode() + least.denominator.hashCode();
+        Share lowestTerms = reduced();
+        return 31 * lowestTerms.numerator.hashCode() + lowestTerms.denominator.hashCode();
     }
 
-    /** {@code "n/d"}, unreduced. */
+    /** Formats this share as {@code "n/d"}, unreduced. */
     public String toFraction() {
         return numerator + "/" + denominator;
     }
 
-    /** A percentage with up to four significant digits, such as {@code 33.33 %}. {@link #toFraction} is exact. */
+    /**
+     * Returns a percentage with up to four significant digits, such as {@code 33.33 %}. Use {@link #toFraction} for the
+     * exact value.
+     */
     @Override
     public String toString() {
         BigDecimal value = new BigDecimal(numerator).divide(new BigDecimal(denominator), new MathContext(4));

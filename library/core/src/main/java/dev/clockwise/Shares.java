@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The share of each node: summed over the cells that it owns, or as theory expects. */
+/**
+ * Computes each node's share of the keys, by summing the positions that it owns or, if that is impossible, from theory.
+ */
 final class Shares {
 
     private Shares() {}
 
-    /** The share of each active node, by id. O(cells). */
+    /** Returns the share of each active node, keyed by id. O(cells). */
     static Map<String, Share> of(Placement placement) {
         Ownership ownership = placement.ownership();
         List<Share> shares = ownership instanceof ExpectedOwnership expected
                 ? expected.shares()
-                : measured((Partition) ownership, KeyMeasure.of(placement.keyHash()));
+                : measureShares((Partition) ownership, KeyMeasure.of(placement.keyHash()));
         Map<String, Share> byId = new HashMap<>();
         for (int i = 0; i < shares.size(); i++) {
             byId.put(ownership.nodes().get(i).id(), shares.get(i));
@@ -31,7 +33,7 @@ final class Shares {
         return byId;
     }
 
-    private static List<Share> measured(Partition partition, KeyMeasure measure) {
+    private static List<Share> measureShares(Partition partition, KeyMeasure measure) {
         int nodes = partition.nodes().size();
         KeyMeasure.Tally[] tallies =
                 IntStream.rangeClosed(0, nodes).mapToObj(i -> measure.tally()).toArray(KeyMeasure.Tally[]::new);

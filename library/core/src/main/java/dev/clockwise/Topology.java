@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An immutable set of nodes plus the rule that places keys on them, with an epoch that grows by one per change.
+ * An immutable set of nodes, the rule that places keys on them, and an epoch that increases with each change.
  *
- * <p>Nodes are kept in the order of their ids ({@link Node#ID_ORDER}), whatever order they were given in: order never
- * decides anything. Thread-safe. A change costs O(nodes) and builds no placement; see {@link Placement#of}.
+ * <p>Nodes are sorted by id ({@link Node#ID_ORDER}), so the order in which they are supplied never matters. A change
+ * costs O(nodes) and does not build a placement; see {@link Placement#of}. Thread-safe.
  */
 public final class Topology {
 
-    /** The greatest number of copies of a key. */
+    /** The maximum replication factor. */
     public static final int MAX_REPLICAS = 64;
 
     private static final Comparator<Node> BY_ID = Comparator.comparing(Node::id, Node.ID_ORDER);
@@ -33,13 +33,13 @@ public final class Topology {
         this.nodes = nodes;
     }
 
-    /** Epoch 1 of a native ring over these nodes, one copy of each key. */
+    /** Creates a native ring topology at epoch 1 with one copy of each key. */
     public static Topology of(Node... nodes) {
         return of(RingRule.NATIVE, Arrays.asList(nodes));
     }
 
     /**
-     * Epoch 1 of {@code rule} over these nodes, one copy of each key.
+     * Creates a topology at epoch 1 with one copy of each key.
      *
      * @throws IllegalArgumentException if two nodes have the same id
      */
@@ -48,7 +48,7 @@ public final class Topology {
     }
 
     /**
-     * Epoch 1 of {@code rule} over these nodes, one copy of each key.
+     * Creates a topology at epoch 1 with one copy of each key.
      *
      * @throws IllegalArgumentException if two nodes have the same id
      */
@@ -67,54 +67,55 @@ public final class Topology {
     }
 
     /**
-     * This topology with one more node, an epoch later.
+     * Returns a copy with the node added and the epoch incremented.
      *
-     * @throws IllegalArgumentException if a node has that id already
+     * @throws IllegalArgumentException if a node with that id already exists
      */
     public Topology plus(Node node) {
-        if (find(node.id()) >= 0) {
+        if (binarySearch(node.id()) >= 0) {
             throw new IllegalArgumentException("node " + Node.quoted(node.id())
-                    + " is in the topology already: use with to change it; the topology is unchanged");
+                    + " is already in the topology: use with() to change it; the topology is unchanged");
         }
         requireNode(node);
-        List<Node> next = new ArrayList<>(nodes.size() + 1);
-        next.addAll(nodes);
-        next.add(-find(node.id()) - 1, node);
-        return next(new Topology(epoch, rule, replicas, List.copyOf(next)));
+        List<Node> updated = new ArrayList<>(nodes.size() + 1);
+        updated.addAll(nodes);
+        updated.add(-binarySearch(node.id()) - 1, node);
+        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
     }
 
     /**
-     * This topology without the node of that id, an epoch later.
+     * Returns a copy with the node removed and the epoch incremented.
      *
      * @throws IllegalArgumentException if no node has that id
      */
     public Topology minus(String id) {
-        List<Node> next = new ArrayList<>(nodes);
-        next.remove(require(id));
-        return next(new Topology(epoch, rule, replicas, List.copyOf(next)));
+        List<Node> updated = new ArrayList<>(nodes);
+        updated.remove(requireIndex(id));
+        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
     }
 
     /**
-     * This topology with {@code node} in place of the node of the same id, an epoch later.
+     * Returns a copy with the node of the same id replaced and the epoch incremented.
      *
      * @throws IllegalArgumentException if no node has that id
      */
     public Topology with(Node node) {
-        List<Node> next = new ArrayList<>(nodes);
-        next.set(require(node.id()), node);
-        return next(new Topology(epoch, rule, replicas, List.copyOf(next)));
+        List<Node> updated = new ArrayList<>(nodes);
+        updated.set(requireIndex(node.id()), node);
+        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
     }
 
-    /** This topology under another rule, an epoch later. */
+    /** Returns a copy with the given rule and the epoch incremented. */
     public Topology withRule(PlacementRule rule) {
-        return next(new Topology(epoch, rule, replicas, nodes));
+        return withNextEpoch(new Topology(epoch, rule, replicas, nodes));
     }
 
     /**
-     * This topology with another number of copies of each key, an epoch later.
+     * Returns a copy with the given replication factor and the epoch incremented.
      *
-     * @param replicas from 1 to {@value #MAX_REPLICAS}; more than there are nodes gives degraded lists
-     * @throws IllegalArgumentException if the number is out of range
+     * @param replicas from 1 to {@value #MAX_REPLICAS}; a value above the node count results in degraded preference
+     *     lists
+     * @throws IllegalArgumentException if the value is out of range
      */
     public Topology withReplicas(int replicas) {
         if (replicas < 1 || replicas > MAX_REPLICAS) {
@@ -125,7 +126,7 @@ public final class Topology {
     }
 
     /**
-     * This topology with its epoch set: for reading documents.
+     * Returns a copy with the given epoch. Mainly useful when loading a stored topology.
      *
      * @throws IllegalArgumentException if the epoch is negative
      */
@@ -136,111 +137,108 @@ public final class Topology {
         return new Topology(epoch, rule, replicas, nodes);
     }
 
-    private Topology next(Topology changed) {
+    private Topology withNextEpoch(Topology changed) {
         return new Topology(nextEpoch(), changed.rule, replicas, changed.nodes);
     }
 
     /**
-     * The epoch of the next change.
+     * Returns the epoch that the next change will have.
      *
-     * @throws IllegalStateException if this is the last epoch there is
+     * @throws IllegalStateException if the epoch is {@code Long.MAX_VALUE}
      */
     public long nextEpoch() {
         if (epoch == Long.MAX_VALUE) {
-            throw new IllegalStateException("a topology at the last epoch, " + epoch
+            throw new IllegalStateException("a topology at the maximum epoch, " + epoch
                     + ", cannot change: set a lower epoch; the topology is unchanged");
         }
         return epoch + 1;
     }
 
-    /** How many changes led here. */
+    /** Returns the epoch, which increases with each change. */
     public long epoch() {
         return epoch;
     }
 
-    /** The rule that places keys. */
+    /** Returns the placement rule. */
     public PlacementRule rule() {
         return rule;
     }
 
-    /** How many copies of a key are kept. */
+    /** Returns the replication factor: the number of copies of each key, including the owner's. */
     public int replicas() {
         return replicas;
     }
 
-    /** All nodes, drained ones too, in the order of their ids. */
+    /** Returns all nodes, including drained ones, sorted by id. */
     public List<Node> nodes() {
         return nodes;
     }
 
-    /** The node of that id, if there is one. O(log nodes). */
+    /** Returns the node with the given id, if any. O(log nodes). */
     public Optional<Node> node(String id) {
-        int index = find(id);
+        int index = binarySearch(id);
         return index < 0 ? Optional.empty() : Optional.of(nodes.get(index));
     }
 
     /**
-     * Distinguishes any two topologies that may place a key's copies differently: it covers the rule, the number of
-     * copies, and of each active node the id, weight, zone and given points. What routers must agree on. O(nodes).
+     * Returns a fingerprint of everything that affects placement: the rule, the replication factor, and each active
+     * node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
      */
     public Fingerprint placementFingerprint() {
-        Fingerprint.Fields fields = ruleFields("clockwise-placement-1", rule.canonical());
+        Fingerprint.Builder fields = ruleFields("clockwise-placement-1", rule.canonical());
         for (Node node : nodes) {
             if (node.isActive()) {
-                placedFields(fields, node);
+                addNodeFields(fields, node);
             }
         }
         return fields.fingerprint();
     }
 
-    /**
-     * Distinguishes any two topologies that differ in anything but the epoch: it covers addresses and drained nodes too.
-     * O(nodes).
-     */
+    /** Returns a fingerprint of everything except the epoch, including addresses and drained nodes. O(nodes). */
     public Fingerprint documentFingerprint() {
-        Fingerprint.Fields fields = ruleFields("clockwise-document-1", rule.allOptions());
+        Fingerprint.Builder fields = ruleFields("clockwise-document-1", rule.allOptions());
         for (Node node : nodes) {
-            placedFields(fields, node).add(node.address());
+            addNodeFields(fields, node).add(node.address());
         }
         return fields.fingerprint();
     }
 
-    private Fingerprint.Fields ruleFields(String kind, List<String> options) {
-        Fingerprint.Fields fields = new Fingerprint.Fields(kind).add(rule.type());
+    private Fingerprint.Builder ruleFields(String kind, List<String> options) {
+        Fingerprint.Builder fields = new Fingerprint.Builder(kind).add(rule.type());
         options.forEach(fields::add);
         return fields.add("replicas=" + replicas);
     }
 
-    private static Fingerprint.Fields placedFields(Fingerprint.Fields fields, Node node) {
+    private static Fingerprint.Builder addNodeFields(Fingerprint.Builder fields, Node node) {
         fields.add(node.id()).add(node.weight().toPlainString()).add(node.zone());
         fields.add(Integer.toString(node.points().size()));
         for (Position point : node.points()) {
             fields.add(point.toBigInteger().toString());
         }
-        // Names of attributes begin with a letter, so that none can be taken for the weight of a node named
-        // "attribute".
+        // Attribute names start with a letter, so they cannot be confused with the weight of a node named "attribute".
         node.attributes()
                 .forEach((name, value) -> fields.add("attribute").add(name).add(value));
         return fields;
     }
 
-    private int require(String id) {
-        int index = find(id);
+    private int requireIndex(String id) {
+        int index = binarySearch(id);
         if (index < 0) {
-            throw new IllegalArgumentException(
-                    "node " + Node.quoted(id) + " is not in the topology: name one that is; the topology is unchanged");
+            throw new IllegalArgumentException("node " + Node.quoted(id)
+                    + " is not in the topology: specify an existing node; the topology is unchanged");
         }
         return index;
     }
 
     private static void requireNode(Node node) {
         if (node.isNone()) {
-            throw new IllegalArgumentException("Node.NONE is an answer, not a node: leave it out");
+            throw new IllegalArgumentException(
+                    "Node.NONE means \"no owner\" and cannot be part of a topology: leave it out");
         }
     }
 
-    /** The place of the node of that id; where there is none, the place that it would have, negated, less one. */
-    private int find(String id) {
+    /** Returns the index of the node, or {@code -(insertion point) - 1} if there is none. */
+    private int binarySearch(String id) {
         int from = 0;
         int to = nodes.size() - 1;
         while (from <= to) {
@@ -258,7 +256,7 @@ public final class Topology {
         return -from - 1;
     }
 
-    /** Whether {@code other} has the same epoch, rule, copies and nodes. */
+    /** Returns whether {@code other} has the same epoch, rule, replication factor and nodes. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Topology topology

@@ -1,16 +1,17 @@
 /**
- * Consistent hashing: which node owns a key, and exactly what moves when the nodes change.
+ * Consistent hashing: which node owns a key, and exactly which keys move when the nodes change.
  *
  * <ul>
- *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a rule.
- *   <li>A {@link dev.clockwise.Placement} finds the owner of a key. The code is {@code PositionPlacement.owner} in the
- *       package {@code placement}. The package {@code hash} turns the key into a position.
- *   <li>A {@link dev.clockwise.Movement} reports what a change moves. The package {@code movement} computes it.
- *   <li>A {@link dev.clockwise.Balance} reports the share of each node.
- *   <li>The package {@code planner} chooses tokens and slots. The package {@code load} caps the load of a node.
+ *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a placement rule.
+ *   <li>A {@link dev.clockwise.Placement} finds the owner of a key. The {@code hash} package maps the key to a
+ *       position, and the {@code placement} package maps the position to a node.
+ *   <li>A {@link dev.clockwise.Movement} reports which keys a change moves.
+ *   <li>A {@link dev.clockwise.Balance} reports each node's share of the keys.
+ *   <li>The {@code planner} package assigns tokens and slots, and the {@code load} package limits the load per node.
  * </ul>
  *
- * <p>All types here but the counters of keys are immutable. Nothing does I/O, starts a thread or reads a clock.
+ * <p>All types in this package except the key counters are immutable. None performs I/O, starts a thread or reads a
+ * clock.
  */
 @NullMarked
 package dev.clockwise;

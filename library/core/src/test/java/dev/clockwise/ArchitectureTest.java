@@ -49,7 +49,7 @@ class ArchitectureTest {
     private static final String ATOMIC = "java.util.concurrent.atomic";
 
     @Test
-    void theClassesAreThere() {
+    void mainClassesAreImported() {
         assertThat(CORE.size()).isGreaterThan(40);
         assertThat(CORE.stream().map(JavaClass::getPackageName).distinct())
                 .containsExactlyInAnyOrder(
@@ -86,7 +86,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void plannersStandOnPlacementsAndNothingStandsOnPlanners() {
+    void nothingDependsOnPlannerPackage() {
         noClasses()
                 .that(resideInAPackage(PLANNER))
                 .should()
@@ -100,7 +100,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void hashKnowsNoPlacementAndPlacementNoMovement() {
+    void hashPlacementAndMovementAreLayered() {
         noClasses()
                 .that(resideInAPackage(HASH))
                 .should()
@@ -114,7 +114,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void loadStandsOnPlacementsAndNothingStandsOnLoad() {
+    void nothingDependsOnLoadPackage() {
         noClasses()
                 .that(resideInAPackage(LOAD))
                 .should()
@@ -128,7 +128,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void coreKnowsNoFilesNetworkThreadsOrClocks() {
+    void coreUsesNoFilesNetworkThreadsOrClocks() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
@@ -252,7 +252,7 @@ class ArchitectureTest {
 
     /** The same reading finds the floating point that is there on purpose, so it would find it elsewhere. */
     @Test
-    void floatingPointIsFoundWhereItIs() {
+    void floatingPointCheckDetectsKnownUse() {
         assertThat(Halved.of(5)).isEqualTo(2);
         assertThat(floating(List.of(CORE.get(Share.class)))).isNotEmpty();
         assertThat(floating(List.of(new ClassFileImporter().importClass(Halved.class))))

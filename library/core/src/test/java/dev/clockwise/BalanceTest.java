@@ -18,7 +18,7 @@ class BalanceTest {
                     Node.of("d").withWeight(0))));
 
     @Test
-    void sharesAgainstIdeals() {
+    void comparesActualWithIdealShares() {
         Balance balance = Balance.of(quarters);
         assertThat(balance.method()).isEqualTo(Method.EXACT);
         assertThat(balance.nodes())
@@ -36,7 +36,7 @@ class BalanceTest {
     }
 
     @Test
-    void countedKeysAreSharesOfTheirNumber() {
+    void countedSharesAreFractionsOfKeyCount() {
         KeyBalance counting = Balance.counting(quarters);
         long ofB = 0;
         for (byte[] key : Keys.users(1_000)) {
@@ -54,7 +54,7 @@ class BalanceTest {
     }
 
     @Test
-    void severalCountersAddUpToOne() {
+    void mergedCountersEqualSingleCounter() {
         KeyBalance whole = Balance.counting(quarters);
         KeyBalance first = Balance.counting(quarters);
         KeyBalance second = Balance.counting(quarters);
@@ -72,7 +72,7 @@ class BalanceTest {
     }
 
     @Test
-    void noKeysAreNoShares() {
+    void noKeysGiveZeroShares() {
         Balance balance = Balance.counting(quarters).balance();
         assertThat(balance.nodes()).allMatch(each -> each.share().isZero());
         assertThat(balance.maxOverMean()).isEqualTo(Share.ZERO);
@@ -85,7 +85,7 @@ class BalanceTest {
 
     /** The native ring at its default: how even it is without any planning. */
     @Test
-    void theNativeRingOfTenNodes() {
+    void nativeRingOfTenNodesHasExpectedBalance() {
         Node[] nodes = new Node[10];
         for (int i = 0; i < 10; i++) {
             nodes[i] = Node.of("cache-" + i);

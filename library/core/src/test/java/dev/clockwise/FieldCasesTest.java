@@ -65,12 +65,12 @@ class FieldCasesTest {
     class SharedPoint {
 
         @Test
-        void ofTheFirstPair() {
+        void firstCollidingServerPairSharesAPoint() {
             assertShared(1_622_187_688L, "10.0.0.225:11211", "10.0.3.105:11211");
         }
 
         @Test
-        void ofTheSecondPair() {
+        void secondCollidingServerPairSharesAPoint() {
             assertShared(1_741_064_620L, "10.0.1.124:11211", "10.0.3.95:11211");
         }
 
@@ -104,7 +104,7 @@ class FieldCasesTest {
 
     /** A port that uses three of the four words of a digest agrees on four keys in five only. */
     @Test
-    void twelveDigestBytesForSixteen() {
+    void usingTwelveOfSixteenDigestBytesRemapsAFifthOfKeys() {
         Share differ = differing(eight(KETAMA, id -> id), eight(ketama(3, 120), id -> id), UnaryOperator.identity());
         assertThat(differ.toPercent(1)).isEqualTo("21.8 %");
     }
@@ -127,7 +127,7 @@ class FieldCasesTest {
         }
 
         @Test
-        void allDrainedIsNoOwner() {
+        void keysHaveNoOwnerIfAllNodesAreDrained() {
             Topology none =
                     drained.with(Node.of("A").withWeight(0)).with(Node.of("B").withWeight(0));
             assertThat(Placement.of(none).owner("user:1")).isSameAs(Node.NONE);
@@ -154,7 +154,7 @@ class FieldCasesTest {
     }
 
     @Test
-    void orderOfTenNodesInFiftyPermutations() {
+    void nodeOrderDoesNotAffectPlacement() {
         List<Node> nodes =
                 IntStream.range(0, 10).mapToObj(i -> Node.of("node-" + i)).toList();
         for (PlacementRule rule : List.of(RingRule.NATIVE, KETAMA, ModuloRule.NATIVE)) {
@@ -219,14 +219,14 @@ class FieldCasesTest {
     class Spelling {
 
         @Test
-        void withoutThePort() {
+        void omittingThePortRemapsMostKeys() {
             UnaryOperator<String> bare = id -> id.replace(":11211", "");
             Share differ = differing(eight(KETAMA, id -> id), eight(KETAMA, bare), bare);
             assertThat(differ.toPercent(1)).isEqualTo("86.6 %");
         }
 
         @Test
-        void withANameBefore() {
+        void prefixingTheHostNameRemapsMostKeys() {
             UnaryOperator<String> named = id -> "cache" + id.charAt(7) + "/" + id;
             Share differ = differing(eight(KETAMA, id -> id), eight(KETAMA, named), named);
             assertThat(differ.toPercent(1)).isEqualTo("88.5 %");
@@ -249,7 +249,7 @@ class FieldCasesTest {
         }
 
         @Test
-        void everyPointIsItsOwners() {
+        void positionOfEachPointBelongsToItsNode() {
             List<Explanation.Step> points = ring.explainAt(Position.of(0), 8).walk();
             assertThat(points).hasSizeGreaterThan(8);
             points.forEach(step -> {
@@ -282,14 +282,14 @@ class FieldCasesTest {
     class FewNodesOrZones {
 
         @Test
-        void twoNodesThreeCopies() {
+        void threeCopiesOnTwoNodesAreDegraded() {
             PreferenceList list = place(RingRule.NATIVE, "a", "b").owners("user:42", 3);
             assertThat(list).hasSize(2).doesNotHaveDuplicates();
             assertThat(list.isDegraded()).isTrue();
         }
 
         @Test
-        void twoZonesThreeCopies() {
+        void threeCopiesInTwoZonesAreDegraded() {
             Placement ring = Placement.ring(
                     Node.of("1").withZone("a"),
                     Node.of("2").withZone("a"),
@@ -320,7 +320,7 @@ class FieldCasesTest {
         }
 
         @Test
-        void growthFromNothing() {
+        void preferenceListsStayValidWhileRingGrowsFromEmpty() {
             Placement ring = place(RingRule.NATIVE);
             for (int nodes = 0; nodes < 12; nodes++) {
                 for (byte[] key : USERS.subList(0, 50)) {
@@ -338,7 +338,7 @@ class FieldCasesTest {
      * Joins, flaps and weights in a long row: each step is one epoch, and each ring is what its nodes alone make it.
      */
     @Test
-    void aThousandUpdates() {
+    void ringStaysConsistentThroughAThousandUpdates() {
         SplittableRandom random = new SplittableRandom(45_212);
         Placement ring = Placement.ring("warm");
         Placement second = ring.plus(Node.of("second"));

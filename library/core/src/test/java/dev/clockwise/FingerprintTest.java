@@ -33,12 +33,12 @@ class FingerprintTest {
         private final Topology topology = TOPOLOGY.withReplicas(2).withEpoch(7);
 
         @Test
-        void placement() {
+        void placementFingerprintMatchesSpecification() {
             assertExample("placement", topology.placementFingerprint());
         }
 
         @Test
-        void document() {
+        void documentFingerprintMatchesSpecification() {
             assertExample("document", topology.documentFingerprint());
         }
 
@@ -88,7 +88,7 @@ class FingerprintTest {
     }
 
     @Test
-    void bothCoverWhatPlaces() {
+    void bothFingerprintsCoverPlacementInputs() {
         assertThat(placedDifferently().stream().map(Topology::placementFingerprint))
                 .doesNotHaveDuplicates();
         assertThat(placedDifferently().stream().map(Topology::documentFingerprint))
@@ -96,7 +96,7 @@ class FingerprintTest {
     }
 
     @Test
-    void theDocumentsCoversWhatDoesNotPlaceToo() {
+    void documentFingerprintAlsoCoversNonPlacementFields() {
         Node a = Node.of("a").withZone("x");
         List<Topology> alike = List.of(
                 TOPOLOGY,
@@ -121,7 +121,7 @@ class FingerprintTest {
 
     /** Names that would run into each other if fields were only joined. */
     @Test
-    void fieldsDoNotRunIntoEachOther() {
+    void fieldBoundariesAreUnambiguous() {
         assertThat(List.of(
                                 Topology.of(Node.of("a"), Node.of("b")),
                                 Topology.of(Node.of("a,1:1,-,1:0,1:b")),

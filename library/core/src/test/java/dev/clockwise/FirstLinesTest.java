@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FirstLinesTest {
 
     @Test
-    void theFiveLines() {
+    void quickStartExampleWorks() {
         Placement ring = Placement.ring("cache-1", "cache-2", "cache-3");
         Node owner = ring.owner("user:42");
         List<Node> copies = ring.owners("user:42", 3);
@@ -30,7 +30,7 @@ class FirstLinesTest {
     }
 
     @Test
-    void aHomeGrownRing() {
+    void customRingExampleWorks() {
         PlacementRule homeGrown = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
                 .withLabel("{id}#{i}")
                 .withPoints(100)
@@ -67,13 +67,13 @@ class FirstLinesTest {
     }
 
     @Test
-    void theTopologyTellsHowManyOwnersAKeyHas() {
+    void ownersDefaultsToReplicationFactor() {
         Placement ring = Placement.of(Placement.ring("a", "b", "c").topology().withReplicas(2));
         assertThat(ring.owners("k")).isEqualTo(ring.owners("k", 2)).isEqualTo(ring.owners(new byte[] {'k'}));
     }
 
     @Test
-    void aShareIsPrintedForPeople() {
+    void shareToStringIsReadable() {
         assertThat(Share.of(1, 3)).hasToString("33.33 %");
         assertThat(Share.of(2, 2)).hasToString("100 %");
         assertThat(Share.of(1, 1_000_000)).hasToString("0.0001 %");
@@ -81,7 +81,7 @@ class FirstLinesTest {
     }
 
     @Test
-    void anExplanationIsPrintedForPeopleAndASmallRingInDecimal() {
+    void explanationIsReadableAndUsesDecimalForSmallRings() {
         Placement ring = Placement.of(Topology.of(
                 RingRule.TOKENS.withSpace(Space.modulus(100)),
                 Node.of("a").withPoints(List.of(Position.of(20), Position.of(30))),

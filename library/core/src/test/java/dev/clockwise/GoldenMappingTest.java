@@ -439,7 +439,7 @@ class GoldenMappingTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyHash(Shape shape) {
+    void mappingIsStableForEveryHash(Shape shape) {
         Map<String, String> golden = golden();
         for (HashFunction hash : HashFunction.standard()) {
             String name = shape + " " + hash;

@@ -26,7 +26,7 @@ class KeyDoorsTest {
             RING.topology().nodes()));
 
     @Test
-    void anyTextIsItsUtf8() {
+    void stringKeyMapsLikeItsUtf8Bytes() {
         Property.check("a text is its UTF-8 bytes", 40, random -> {
             for (int i = 0; i < KEYS; i++) {
                 String text = text(random);
@@ -82,7 +82,7 @@ class KeyDoorsTest {
     }
 
     @Test
-    void aLongDirectBuffer() {
+    void longDirectBufferMapsLikeByteArray() {
         byte[] bytes = new byte[200_000];
         new SplittableRandom(7).nextBytes(bytes);
         ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();

@@ -89,7 +89,7 @@ class LookupAllocationTest {
     /** Lists in rings and tables, over nodes without zones, in more zones than copies, and in fewer. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 7, 100})
-    void ofLists(int zones) {
+    void preferenceListLookupDoesNotAllocate(int zones) {
         List<Node> nodes = IntStream.range(0, 200)
                 .mapToObj(i -> zones == 0 ? Node.of("n" + i) : Node.of("n" + i).withZone("z" + i % zones))
                 .toList();
@@ -99,7 +99,7 @@ class LookupAllocationTest {
     }
 
     @Test
-    void ofSlots() {
+    void slotLookupDoesNotAllocate() {
         Placement slots = Placement.of(Topology.of(SlotsRule.NATIVE, NODES));
         assertNothingAllocated(slots);
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
@@ -114,7 +114,7 @@ class LookupAllocationTest {
     @ParameterizedTest
     @CsvSource({"0, 2", "0, 3", "2, 3", "7, 5", "7, 12"})
     @Tag("long")
-    void ofTheListsOfReplicas(int zones, int replicas) {
+    void replicaListLookupDoesNotAllocate(int zones, int replicas) {
         List<Node> nodes = IntStream.range(0, 20)
                 .mapToObj(i -> Node.of("n" + i).withWeight(1 + i % 3))
                 .map(node -> zones == 0 ? node : node.withZone("z" + node.id().hashCode() % zones))
@@ -145,7 +145,7 @@ class LookupAllocationTest {
 
     /** A short list costs its own bytes, however many nodes there are. */
     @Test
-    void ofShortListsOverManyNodes() {
+    void shortListsOverManyNodesStayWithinAllocationLimit() {
         List<Node> nodes =
                 IntStream.range(0, 200).mapToObj(i -> Node.of("n" + i)).toList();
         for (PlacementRule rule : List.of(SlotsRule.ofBits(8), RendezvousRule.NATIVE, JumpRule.NATIVE)) {
@@ -157,27 +157,27 @@ class LookupAllocationTest {
     }
 
     @Test
-    void ofARing() {
+    void ringLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(RingRule.NATIVE, NODES)));
     }
 
     @Test
-    void ofModulo() {
+    void moduloLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(ModuloRule.NATIVE, NODES)));
     }
 
     @Test
-    void ofJump() {
+    void jumpLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(JumpRule.NATIVE, NODES)));
     }
 
     @Test
-    void ofMaglev() {
+    void maglevLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(MaglevRule.NATIVE, NODES)));
     }
 
     @Test
-    void ofAHashTag() {
+    void hashTagLookupDoesNotAllocate() {
         Placement placement = Placement.of(Topology.of(new ModuloRule(PositionHash.REDIS_CLUSTER), NODES));
         assertNothingAllocated(placement);
         byte[] key = "cart:{user:1234567}:7".getBytes(StandardCharsets.UTF_8);
@@ -188,7 +188,7 @@ class LookupAllocationTest {
     }
 
     @Test
-    void ofEachNumericHash() {
+    void numericHashesDoNotAllocate() {
         HashFunction.standard().stream()
                 .filter(HashFunction::isNumeric)
                 .forEach(LookupAllocationTest::assertHashAllocatesNothing);
@@ -207,7 +207,7 @@ class LookupAllocationTest {
 
     /** The measure itself is seen to measure. */
     @Test
-    void allocationIsSeen() {
+    void measurementDetectsAllocation() {
         Object[] kept = {null};
         assertThat(allocated(() -> kept[0] = new byte[16])).isGreaterThanOrEqualTo(32L * LOOKUPS);
         assertThat(kept[0]).isNotNull();

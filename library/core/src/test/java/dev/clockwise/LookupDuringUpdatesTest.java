@@ -36,7 +36,7 @@ class LookupDuringUpdatesTest {
 
     /** After one warm node a burst of changes, and then many random ones. */
     @Test
-    void eachAnswerIsOfAPublishedTopology() throws Exception {
+    void everyLookupMatchesAPublishedTopology() throws Exception {
         Map<Long, Topology> history = new HashMap<>();
         history.put(published.topology().epoch(), published.topology());
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);

@@ -45,7 +45,7 @@ class MovementTest {
     }
 
     @Test
-    void whatNobodyAskedForIsNeedless() {
+    void movementBetweenUnchangedNodesIsNeedless() {
         Placement three = Placement.modulo("a", "b", "c");
         Movement movement = Movement.between(three, three.plus(Node.of("d")));
         assertThat(movement.moved().toPercent(4)).isEqualTo("75.0000 %");
@@ -72,15 +72,15 @@ class MovementTest {
                 RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"), Node.of("x"))));
 
         @Test
-        void areNotComparedExactly() {
+        void exactMovementRejectsDifferentHashes() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.between(ring, other))
-                    .withMessage("exact movement needs one key hash on both sides (was xxh3_64[0:8:big] mod 2^64 and"
-                            + " xxh64[0:8:big] mod 2^64): use expected or counting");
+                    .withMessage("exact movement needs the same key hash in both placements (was xxh3_64[0:8:big] mod"
+                            + " 2^64 and xxh64[0:8:big] mod 2^64): use expected or counting");
         }
 
         @Test
-        void moveTheProductOfShares() {
+        void expectedFlowIsProductOfShares() {
             Movement movement = Movement.expected(ring, other);
             Share stays = Balance.of(ring)
                     .nodes()
@@ -94,7 +94,7 @@ class MovementTest {
         }
 
         @Test
-        void movesAllFromAndToNoOwner() {
+        void allKeysMoveToOrFromEmptyTopology() {
             Placement none = Placement.of(Topology.of(other.topology().rule(), List.of()));
             assertThat(Movement.expected(ring, none).moved()).isEqualTo(Share.of(1, 1));
             assertThat(Movement.expected(none, ring).flows())
@@ -105,7 +105,7 @@ class MovementTest {
         }
 
         @Test
-        void isRefusedWhereTheExactOneIsToBeHad() {
+        void expectedIsRejectedIfExactIsAvailable() {
             assertThat(Movement.isExact(ring, ring)).isTrue();
             assertThat(Movement.isExact(ring, other)).isFalse();
             assertThatIllegalArgumentException()
@@ -114,7 +114,7 @@ class MovementTest {
         }
 
         @Test
-        void isCloseToWhatKeysDo() {
+        void expectedMovementIsCloseToCounted() {
             KeyMovement counting = Movement.counting(ring, other);
             Keys.users(50_000).forEach(key -> counting.add(key, 0, key.length));
             double expected = Movement.expected(ring, other).moved().toDouble();
@@ -128,7 +128,7 @@ class MovementTest {
     class Counting {
 
         @Test
-        void severalCountersAddUpToOne() {
+        void mergedCountersEqualSingleCounter() {
             Placement after = Placement.modulo("a", "b", "d");
             KeyMovement whole = Movement.counting(ring, after);
             KeyMovement first = Movement.counting(ring, after);
@@ -148,7 +148,7 @@ class MovementTest {
         }
 
         @Test
-        void tellsWhichKeysMove() {
+        void addReportsWhetherKeyMoves() {
             Placement after = ring.plus(Node.of("d"));
             KeyMovement counting = Movement.counting(ring, after);
             int moved = 0;
@@ -174,7 +174,7 @@ class MovementTest {
         }
 
         @Test
-        void ofNoKeysIsNothing() {
+        void noKeysGiveNoMovement() {
             assertThat(Movement.counting(ring, ring).balanceBefore().nodes())
                     .hasSize(3)
                     .allMatch(each -> each.share().isZero());
@@ -184,7 +184,7 @@ class MovementTest {
         }
 
         @Test
-        void aNewAddressIsNoMove() {
+        void addressChangeMovesNoKeys() {
             Placement after = ring.with(Node.of("a").withAddress("h:1"));
             KeyMovement counting = Movement.counting(ring, after);
             Keys.users(100)
@@ -198,7 +198,7 @@ class MovementTest {
 
         /** The least common multiple of 4,100 and 4,101 is above 2^24, so the rest of the space is neglected. */
         @Test
-        void areExpectedToWithinTheRestOfTheSpace() {
+        void longCoprimePeriodsAreTreatedAsIndependent() {
             Placement before = modulo(Node.of("a").withWeight(4_099), Node.of("b"));
             Placement after =
                     modulo(Node.of("a").withWeight(4_099), Node.of("b").withWeight(2));
@@ -214,7 +214,7 @@ class MovementTest {
 
         /** 4,096 and 2^24. */
         @Test
-        void upToTheLimitAreExact() {
+        void periodUpToLimitIsExact() {
             Placement before = modulo(Node.of("a").withWeight(4_095), Node.of("b"));
             Placement after = modulo(Node.of("a").withWeight((1 << 24) - 1), Node.of("b"));
             Movement movement = Movement.between(before, after);
@@ -227,7 +227,7 @@ class MovementTest {
 
         /** No position comes near the moduli: a has the residues below 30 before, below 90 after. */
         @Test
-        void ofASmallSpaceAreExact() {
+        void longPeriodInSmallSpaceIsExact() {
             ModuloRule rule = new ModuloRule(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(100)));
             Placement before = Placement.of(Topology.of(
                     rule, List.of(Node.of("a").withWeight(30), Node.of("b").withWeight(5_009))));
@@ -245,7 +245,7 @@ class MovementTest {
 
         /** Only nine rounds of these moduli fit in the space. Hardly a key moves, so a product of shares is wrong. */
         @Test
-        void nearTheSpaceMustBeCounted() {
+        void periodNearSpaceSizeMustBeCounted() {
             Placement before = modulo(
                     Node.of("a").withWeight(1_000_000_000),
                     Node.of("b").withWeight(1_000_000_000),
@@ -266,8 +266,8 @@ class MovementTest {
     @Nested
     class TooLongToList {
         private static final String MESSAGE =
-                "a movement in which any node may send keys to any other lists at most 4194304 flows (was 4198401 pairs of"
-                        + " nodes): count keys instead";
+                "a movement in which any node may send keys to any other is limited to 4194304 flows"
+                        + " (was 4198401 pairs of nodes): count keys instead";
         private final Placement modulo = many(ModuloRule.NATIVE, 2_048);
         private final Placement sparse = many(RingRule.ofPoints(1), 2_048);
         private final Placement otherHash = many(
@@ -280,7 +280,7 @@ class MovementTest {
         }
 
         @Test
-        void isRefused() {
+        void rejectsTooManyNodePairs() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.between(modulo, modulo))
                     .withMessage(MESSAGE);
@@ -295,14 +295,14 @@ class MovementTest {
         }
 
         @Test
-        void isNothingBetweenRingsOfOneHash() {
+        void pairLimitDoesNotApplyToRingsWithSameHash() {
             assertThat(Movement.between(sparse, sparse).moved()).isEqualTo(Share.ZERO);
             assertThat(Movement.bestMethod(sparse, sparse)).isEqualTo(Method.EXACT);
             assertThat(Movement.bestMethod(sparse, otherHash)).isEqualTo(Method.COUNTED);
         }
 
         @Test
-        void isNothingUpToTheLimit() {
+        void acceptsNodePairsUpToLimit() {
             Placement most = many(ModuloRule.NATIVE, 2_047);
             assertThat(Movement.bestMethod(most, most)).isEqualTo(Method.EXACT);
             assertThatIllegalArgumentException().isThrownBy(() -> Movement.of(most, modulo));

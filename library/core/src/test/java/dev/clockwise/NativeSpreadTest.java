@@ -172,7 +172,7 @@ class NativeSpreadTest {
     /** The gap after one of n random points is Beta(1, n - 1) distributed, nearly exponential with mean 1/n. */
     @ParameterizedTest
     @EnumSource
-    void arcsAreAsLongAsChanceMakesThem(Names names) {
+    void arcLengthsMatchRandomDistribution(Names names) {
         int points = 200 * 160;
         double[] lengths = names.lengths();
         assertThat(lengths).hasSize(points - 1);
@@ -182,7 +182,7 @@ class NativeSpreadTest {
     /** The share of a node with k of n random points is Beta(k, n - k) distributed. */
     @ParameterizedTest
     @EnumSource
-    void sharesAreWhatChanceMakesThem(Names names) {
+    void sharesMatchRandomDistribution(Names names) {
         double[] shares = Balance.of(names.ring()).nodes().stream()
                 .mapToDouble(each -> each.share().toDouble())
                 .toArray();
@@ -202,7 +202,7 @@ class NativeSpreadTest {
     /** After which node a node comes is a matter of chance: each of the other 199 alike. */
     @ParameterizedTest
     @EnumSource
-    void neighboursAreChosenByChance(Names names) {
+    void neighboringPointsAreIndependent(Names names) {
         RingArcs arcs = (RingArcs) names.ring().ownership();
         long[] steps = new long[20];
         for (int cell = 1; cell + 1 < arcs.cells(); cell++) {
@@ -213,7 +213,7 @@ class NativeSpreadTest {
 
     /** The tests can reject: a hash that is a little uneven is found out. */
     @Test
-    void anUnevenHashIsFoundOut() {
+    void checkDetectsUnevenHash() {
         long[] positions = Kind.RANDOM.positions();
         for (int i = 0; i < positions.length; i += 15) {
             positions[i] >>>= 1;

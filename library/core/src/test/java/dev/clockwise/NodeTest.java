@@ -29,7 +29,7 @@ class NodeTest {
     }
 
     @Test
-    void eachAttributeMakesAnotherNode() {
+    void nodesDifferIfAnyPropertyDiffers() {
         Node node = Node.of("a");
         List<Node> changed = List.of(
                 node.withAddress("h:1"),
@@ -79,7 +79,7 @@ class NodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "-0.1", "1000000000.1", "1000000001", "1e999999999", "1e-999999999", "0.0000000001"})
-    void weightsOutOfRange(String weight) {
+    void rejectsOutOfRangeWeights(String weight) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.of("a").withWeight(weight))
                 .withMessage("weight of node \"a\" must be from 0 to 1000000000 with at most 9 decimals (was "
@@ -88,18 +88,18 @@ class NodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "heavy", "1,5", "NaN", "0x10", "1 "})
-    void weightsThatAreNoNumbers(String weight) {
+    void rejectsNonNumericWeights(String weight) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.of("a").withWeight(weight))
                 .withMessage("weight of node \"a\" must be a decimal number (was \"" + weight + "\")");
     }
 
     @Test
-    void textsThatAreNoIds() {
+    void rejectsInvalidIds() {
         assertThatIllegalArgumentException().isThrownBy(() -> Node.of("")).withMessage("node id must not be empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.of("a\ud83d"))
-                .withMessage("node id must be well-formed Unicode (was \"a\\ud83d\" with half of a surrogate pair)");
+                .withMessage("node id must be well-formed Unicode (was \"a\\ud83d\", with an unpaired surrogate)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.of("x".repeat(4097)))
                 .withMessage("node id must be at most 4096 bytes of UTF-8 (was 4097 characters: \"" + "x".repeat(60)
@@ -111,19 +111,19 @@ class NodeTest {
                 .withMessage("zone of node \"a\" must not be empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.of("a\n").withAddress("\udc00"))
-                .withMessage("address of node \"a\\u000a\" must be well-formed Unicode (was \"\\udc00\" with half of a"
-                        + " surrogate pair)");
+                .withMessage("address of node \"a\\u000a\" must be well-formed Unicode (was \"\\udc00\", with an"
+                        + " unpaired surrogate)");
     }
 
     @Test
-    void noNodeIsNoneButNone() {
+    void isNoneIsTrueOnlyForSentinel() {
         assertThat(Node.NONE.isNone()).isTrue();
         assertThat(Node.NONE.isActive()).isFalse();
         assertThat(Node.NONE).hasToString("no owner");
     }
 
     @Test
-    void theOrderOfIdsIsThatOfTheirBytes() {
+    void idsAreOrderedByUtf8Bytes() {
         Property.check("the order of ids is that of their bytes", 3_000, random -> {
             List<String> ids = Ids.distinct(random, 2);
             String a = ids.get(0);

@@ -57,7 +57,7 @@ class PublishedFiguresTest {
         private final Placement ring = nodes(blogRing().withPoints(1), 4);
 
         @Test
-        void loads() {
+        void loadsMatchPublishedValues() {
             assertThat(PublishedFiguresTest.loads(ring)).containsExactlyInAnyOrder(9_866, 17_431, 22_569, 50_134);
         }
 
@@ -73,7 +73,7 @@ class PublishedFiguresTest {
         private final Placement ring = nodes(blogRing().withPoints(100), 4);
 
         @Test
-        void loads() {
+        void loadsMatchPublishedValues() {
             assertThat(PublishedFiguresTest.loads(ring)).containsExactlyInAnyOrder(24_060, 25_157, 25_188, 25_595);
         }
 
@@ -122,7 +122,7 @@ class PublishedFiguresTest {
         }
 
         @Test
-        void owners() {
+        void ownersMatchPublishedValues() {
             assertThat(owners(face)).containsExactly("A", "B", "C", "A", "A");
         }
 
@@ -151,7 +151,7 @@ class PublishedFiguresTest {
          * Of 2^64 hash values, which 100 does not divide: the 16 lowest positions are hit once more than the others.
          */
         @Test
-        void shares() {
+        void sharesMatchPublishedValues() {
             List<Share> shares = Balance.of(face).nodes().stream()
                     .map(Balance.NodeShare::share)
                     .toList();
@@ -182,7 +182,7 @@ class PublishedFiguresTest {
          * rings are. Counting 100,000 keys adds 0.0016.
          */
         @Test
-        void aboutHalfOfAllKeys() {
+        void doubleWeightNodeOwnsAboutHalfOfKeys() {
             long[] loads = loads(ring);
             assertThat(loads).containsExactly(52_402, 23_816, 23_782);
             double deviations = (loads[0] / 100_000.0 - 0.5) / Math.sqrt(1 / (4.0 * 401) + 0.25 / 100_000);

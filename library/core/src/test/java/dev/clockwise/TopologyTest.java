@@ -23,7 +23,7 @@ class TopologyTest {
     }
 
     @Test
-    void eachChangeIsOneEpochAndLeavesTheOldTopologyAlone() {
+    void eachChangeIncrementsEpochAndKeepsOriginalUnchanged() {
         List<Topology> next = List.of(
                 AB.plus(Node.of("c")),
                 AB.minus("a"),
@@ -40,7 +40,7 @@ class TopologyTest {
     }
 
     @Test
-    void changesKeepWhatTheyDoNotChange() {
+    void changesPreserveOtherProperties() {
         Topology topology = Topology.of(ModuloRule.NATIVE, List.of(Node.of("a"), Node.of("b")))
                 .withReplicas(2)
                 .withEpoch(40);
@@ -79,20 +79,21 @@ class TopologyTest {
     }
 
     @Test
-    void refusalsSayWhatAndChangeNothing() {
+    void invalidChangesAreRejectedWithReason() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         Topology.of(Node.of("a"), Node.of("b"), Node.of("a").withWeight(2)))
                 .withMessage("node ids must be distinct (\"a\" was given twice): rename or drop one");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Topology.of(Node.NONE))
-                .withMessage("Node.NONE is an answer, not a node: leave it out");
+                .withMessage("Node.NONE means \"no owner\" and cannot be part of a topology: leave it out");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AB.plus(Node.of("a")))
-                .withMessage("node \"a\" is in the topology already: use with to change it; the topology is unchanged");
+                .withMessage(
+                        "node \"a\" is already in the topology: use with() to change it; the topology is unchanged");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AB.minus("c"))
-                .withMessage("node \"c\" is not in the topology: name one that is; the topology is unchanged");
+                .withMessage("node \"c\" is not in the topology: specify an existing node; the topology is unchanged");
         assertThatIllegalArgumentException().isThrownBy(() -> AB.with(Node.of("c")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AB.withReplicas(0))
@@ -105,7 +106,7 @@ class TopologyTest {
     }
 
     @Test
-    void equalWhereEpochRuleCopiesAndNodesAre() {
+    void equalityCoversEpochRuleReplicasAndNodes() {
         assertThat(AB)
                 .isEqualTo(Topology.of(Node.of("a"), Node.of("b")))
                 .hasSameHashCodeAs(Topology.of(Node.of("a"), Node.of("b")))
@@ -127,9 +128,8 @@ class TopologyTest {
     @Test
     void theLastEpochCannotChange() {
         Topology last = Topology.of(Node.of("a")).withEpoch(Long.MAX_VALUE);
-        String message =
-                "a topology at the last epoch, 9223372036854775807, cannot change: set a lower epoch; the topology"
-                        + " is unchanged";
+        String message = "a topology at the maximum epoch, 9223372036854775807, cannot change: set a lower epoch;"
+                + " the topology is unchanged";
         assertThatIllegalStateException()
                 .isThrownBy(() -> last.plus(Node.of("b")))
                 .withMessage(message);

@@ -42,7 +42,7 @@ class ValuesTest {
         }
 
         @Test
-        void outOfRange() {
+        void rejectsOutOfRangePositions() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Position.of(TWO_128))
                     .withMessage("a position must be from 0 to 2^128 - 1 (was " + TWO_128 + ")");
@@ -63,7 +63,7 @@ class ValuesTest {
                     "٣",
                     "99999999999999999999999999999999999999999"
                 })
-        void texts(String text) {
+        void rejectsMalformedPositionText(String text) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Position.parse(text))
                     .withMessage("a position must be a decimal or 0x hexadecimal integer from 0 to 2^128 - 1 (was \""
@@ -98,7 +98,7 @@ class ValuesTest {
         }
 
         @Test
-        void ofOneWordAreNarrow() {
+        void spacesUpTo64BitsAreNarrow() {
             assertThat(List.of(Space.bits(0), Space.modulus(100), Space.bits(63), Space.BITS_64))
                     .allMatch(Space::isNarrow);
             assertThat(Space.parse("18446744073709551617").isNarrow()).isFalse();
@@ -126,14 +126,14 @@ class ValuesTest {
 
         @ParameterizedTest
         @ValueSource(strings = {"", "2^", "2^129", "2^-1", "-5", "0", "2^1000", "ten", "1.5"})
-        void refusals(String text) {
+        void rejectsInvalidSpaceText(String text) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Space.parse(text))
                     .withMessageStartingWith("space must ");
         }
 
         @Test
-        void bounds() {
+        void enforcesSpaceSizeLimits() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Space.modulus(0))
                     .withMessage("space must be from 1 to 2^128 (was 0)");
@@ -186,7 +186,7 @@ class ValuesTest {
         }
 
         @Test
-        void keepTheirTerms() {
+        void fractionsAreNotReduced() {
             assertThat(Share.of(2, 4)).isEqualTo(Share.of(1, 2)).returns("2/4", Share::toFraction);
             assertThat(Share.of(2, 4).plus(Share.of(1, 4))).returns("3/4", Share::toFraction);
             assertThat(Share.of(2, 4).plus(Share.ZERO)).returns("2/4", Share::toFraction);
@@ -196,7 +196,7 @@ class ValuesTest {
         }
 
         @Test
-        void percentages() {
+        void formatsPercentages() {
             assertThat(Share.of(1, 8).toPercent(1)).isEqualTo("12.5 %");
             assertThat(Share.of(1, 8).toPercent(0)).isEqualTo("13 %");
             assertThat(Share.of(3, 2).toPercent(2)).isEqualTo("150.00 %");
@@ -204,13 +204,13 @@ class ValuesTest {
         }
 
         @Test
-        void refusals() {
+        void rejectsInvalidShares() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Share.of(-1, 2))
                     .withMessage("a share must not be negative (was -1/2)");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Share.of(1, 0))
-                    .withMessage("a share needs a positive whole (was 1/0)");
+                    .withMessage("a share needs a positive denominator (was 1/0)");
             assertThatIllegalArgumentException().isThrownBy(() -> Share.of(1, 2).over(Share.ZERO));
         }
     }

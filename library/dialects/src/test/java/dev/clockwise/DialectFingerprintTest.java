@@ -11,11 +11,11 @@ class DialectFingerprintTest {
 
     /** As docs/formats/fingerprint-v1.md reports them, field by field. */
     @Test
-    void attributesAndParametersAreFields() {
+    void fingerprintCoversAttributesAndParameters() {
         Topology topology = Topology.of(
                 Dialects.named("guava").orElseThrow().rule(),
                 List.of(Node.of("a").withAttribute("order", "0")));
-        Fingerprint.Fields fields = new Fingerprint.Fields("clockwise-placement-1");
+        Fingerprint.Builder fields = new Fingerprint.Builder("clockwise-placement-1");
         for (String field : List.of(
                 "guava",
                 "hash=murmur3_128",

@@ -112,7 +112,7 @@ class DialectHashPlacementTest {
 
     @ParameterizedTest
     @MethodSource("functions")
-    void theMappingStays(HashFunction hash) {
+    void mappingMatchesGoldenChecksum(HashFunction hash) {
         for (Shape shape : List.of(Shape.NATIVE, Shape.MODULO)) {
             String name = shape + " " + hash;
             assertThat(GOLDEN.lines())

@@ -4,59 +4,59 @@ import java.util.OptionalDouble;
 import org.openjdk.jol.info.GraphStats;
 
 /**
- * Something that computes which node owns a key, over equal nodes that are numbered from 0. An owner is the object that
- * stands for the node, whatever its type; it stays the same through changes of the nodes.
+ * A common interface for the benchmarked consistent hashing implementations, over equally weighted nodes numbered from
+ * 0. Lookups return the implementation's own node object, whose identity is stable across node changes.
  *
  * <p>Not thread-safe.
  */
 public interface Contender {
 
-    /** The owner of a text key. */
+    /** Returns the owner of a string key. */
     Object owner(String key);
 
-    /** The owner of the key that is these bytes. */
+    /** Returns the owner of a binary key. */
     default Object owner(byte[] key) {
-        throw new UnsupportedOperationException("no lookup by bytes");
+        throw new UnsupportedOperationException("lookup by bytes is not supported");
     }
 
-    /** The owner of a key of which this is the hash; where the contender's hash has 32 bits, the upper ones. */
+    /** Returns the owner for a precomputed hash. Implementations with 32-bit hashes use the upper half. */
     default Object ownerOfHash(long hash) {
-        throw new UnsupportedOperationException("no lookup by hash");
+        throw new UnsupportedOperationException("lookup by hash is not supported");
     }
 
-    /** One as this one was when it was made, built anew from ready nodes. */
-    Contender built();
+    /** Builds a new instance from the original nodes. */
+    Contender rebuild();
 
-    /** One with a node more, which may be this one, changed; only asked where the nodes are those it was made with. */
-    Contender joined();
+    /** Adds a node to the original nodes. Returns either a new instance or this one, modified in place. */
+    Contender addNode();
 
-    /** One without the node in the middle, or without the last where no other can leave; as {@link #joined}. */
-    Contender left();
+    /** Like {@link #addNode}, but removes the middle node, or the last one if only that can be removed. */
+    Contender removeNode();
 
-    /** Takes back the last change where that was made in place. */
+    /** Reverts the last change if it was made in place. */
     default void undo() {}
 
-    /** What a lookup needs. */
+    /** Returns the lookup data structure, for measuring memory use. */
     Object structure();
 
-    /** What stands for the nodes: what of it is in the structure is not counted as memory. */
+    /** Returns the node objects, which are excluded from the memory measurement. */
     default Object[] nodes() {
         return new Object[0];
     }
 
-    /** How many bytes of memory a lookup needs beside the nodes. */
+    /** Returns the size of the lookup structure in bytes, excluding the node objects. */
     default long bytes() {
         Object[] nodes = nodes();
         return GraphStats.parseInstance(structure(), nodes).totalSize()
                 - GraphStats.parseInstance((Object) nodes).totalSize();
     }
 
-    /** How many points, or slots, there are; 0 where there are none. */
+    /** Returns the number of points or slots, or 0 if not applicable. */
     default long points() {
         return 0;
     }
 
-    /** The greatest share over the mean share, where it can be computed exactly. */
+    /** Returns the largest share divided by the mean share, if it can be computed exactly. */
     default OptionalDouble exactMaxOverMean() {
         return OptionalDouble.empty();
     }

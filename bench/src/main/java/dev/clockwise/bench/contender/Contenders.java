@@ -2,38 +2,38 @@ package dev.clockwise.bench.contender;
 
 import java.util.function.IntFunction;
 
-/** All that are compared. Only the code of those that are made is loaded. */
-@SuppressWarnings("ImmutableEnumChecker") // the makers keep nothing
+/** The benchmarked implementations. Each library's classes are loaded only when it is used. */
+@SuppressWarnings("ImmutableEnumChecker") // the factories are stateless
 public enum Contenders {
-    RING("Clockwise ring", Clockwise::ring),
-    SLOTS("Clockwise slots", Clockwise::slots),
-    SPYMEMCACHED("spymemcached ketama", Spymemcached::new),
-    XMEMCACHED("xmemcached ketama", Xmemcached::new),
-    JEDIS("Jedis 3 sharded", Jedis::new),
-    FOLSOM("folsom", Folsom::new),
-    GRPC("gRPC ring_hash", Grpc::new),
+    RING("Clockwise ring", ClockwiseContender::ring),
+    SLOTS("Clockwise slots", ClockwiseContender::slots),
+    SPYMEMCACHED("spymemcached ketama", SpymemcachedContender::new),
+    XMEMCACHED("xmemcached ketama", XmemcachedContender::new),
+    JEDIS("Jedis 3 sharded", JedisContender::new),
+    FOLSOM("folsom", FolsomContender::new),
+    GRPC("gRPC ring_hash", GrpcContender::new),
     TREE_MAP("`TreeMap` ring", TreeMapRing::new),
     SORTED_ARRAY("sorted `long[]`, binary search", SortedArrayRing::new),
-    JUMP_BACK("hash4j JumpBack", Buckets.JumpBack::new),
+    JUMP_BACK("hash4j JumpBack", BucketContender.JumpBack::new),
     JUMP_BACK_ANCHOR("hash4j JumpBackAnchor", JumpBackAnchor::new),
-    GUAVA("Guava `consistentHash`", Buckets.Guava::new),
+    GUAVA("Guava `consistentHash`", BucketContender.Guava::new),
     RENDEZVOUS("naive rendezvous", Rendezvous::new);
 
     private final String title;
-    private final IntFunction<Contender> maker;
+    private final IntFunction<Contender> factory;
 
-    Contenders(String title, IntFunction<Contender> maker) {
+    Contenders(String title, IntFunction<Contender> factory) {
         this.title = title;
-        this.maker = maker;
+        this.factory = factory;
     }
 
-    /** What people call it, in Markdown. */
+    /** Returns the display name, in Markdown. */
     public String title() {
         return title;
     }
 
-    /** A contender over so many nodes. */
+    /** Creates an instance with the given number of nodes. */
     public Contender of(int nodes) {
-        return maker.apply(nodes);
+        return factory.apply(nodes);
     }
 }

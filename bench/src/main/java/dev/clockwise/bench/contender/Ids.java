@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
-/** Names and addresses of nodes by number. */
+/** Generates node ids and addresses from a node number. */
 final class Ids {
 
     private static final int PORT = 11_211;

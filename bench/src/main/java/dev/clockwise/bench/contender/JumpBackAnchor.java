@@ -5,8 +5,8 @@ import com.dynatrace.hash4j.consistent.ConsistentHashing;
 import com.dynatrace.hash4j.random.PseudoRandomGeneratorProvider;
 import dev.clockwise.Node;
 
-/** JumpBackAnchorHash of hash4j, in which any bucket can leave; changed in place. */
-final class JumpBackAnchor extends Hashed {
+/** JumpBackAnchorHash from hash4j, which allows any bucket to be removed. Changes are made in place. */
+final class JumpBackAnchor extends HashBasedContender {
 
     private final Members<Node> members;
     private final Node[] nodes;
@@ -20,7 +20,7 @@ final class JumpBackAnchor extends Hashed {
 
     private JumpBackAnchor(Members<Node> members) {
         this.members = members;
-        this.nodes = members.more().toArray(new Node[0]);
+        this.nodes = members.afterJoin().toArray(new Node[0]);
         for (int i = 0; i < nodes.length - 1; i++) {
             hasher.addBucket();
         }
@@ -32,19 +32,19 @@ final class JumpBackAnchor extends Hashed {
     }
 
     @Override
-    public Contender built() {
+    public Contender rebuild() {
         return new JumpBackAnchor(members);
     }
 
     @Override
-    public Contender joined() {
+    public Contender addNode() {
         int added = hasher.addBucket();
         undo = () -> hasher.removeBucket(added);
         return this;
     }
 
     @Override
-    public Contender left() {
+    public Contender removeNode() {
         hasher.removeBucket(Members.middle(members.nodes().size()));
         undo = hasher::addBucket;
         return this;

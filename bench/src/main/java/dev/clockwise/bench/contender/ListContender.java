@@ -2,7 +2,7 @@ package dev.clockwise.bench.contender;
 
 import java.util.List;
 
-/** A peer's ring, which is given the whole list of its nodes after each change. */
+/** Base class for third-party rings that are given the full node list on every change. */
 abstract class ListContender<N> implements Contender {
     final Members<N> members;
 
@@ -10,22 +10,22 @@ abstract class ListContender<N> implements Contender {
         this.members = members;
     }
 
-    /** Returns the contender after a change to these nodes, which may be this one. */
+    /** Applies a new node list. Returns either a new instance or this one, modified in place. */
     abstract Contender update(List<N> nodes);
 
     @Override
-    public Contender joined() {
-        return update(members.more());
+    public Contender addNode() {
+        return update(members.afterJoin());
     }
 
     @Override
-    public Contender left() {
-        return update(members.less());
+    public Contender removeNode() {
+        return update(members.afterLeave());
     }
 
     @Override
     public Object[] nodes() {
-        return members.more().toArray();
+        return members.afterJoin().toArray();
     }
 
     @Override

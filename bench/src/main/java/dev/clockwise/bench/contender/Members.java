@@ -5,33 +5,34 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * The nodes that a contender is made of, before and after each change, so that no list is made while a change is timed.
+ * The node lists before and after each benchmarked change, built in advance so that they are not part of the measured
+ * time.
  *
- * @param nodes those that it begins with
- * @param more with one that joins
- * @param less without the one in the middle
+ * @param nodes the initial nodes
+ * @param afterJoin the nodes with one added
+ * @param afterLeave the nodes without the middle one
  */
-record Members<N>(List<N> nodes, List<N> more, List<N> less) {
+record Members<N>(List<N> nodes, List<N> afterJoin, List<N> afterLeave) {
 
-    /** So many nodes, and one to join. */
+    /** Creates the lists for {@code count} initial nodes. */
     static <N> Members<N> of(int count, IntFunction<N> node) {
-        List<N> more = new ArrayList<>();
+        List<N> afterJoin = new ArrayList<>();
         for (int i = 0; i <= count; i++) {
-            more.add(node.apply(i));
+            afterJoin.add(node.apply(i));
         }
-        List<N> nodes = new ArrayList<>(more.subList(0, count));
-        List<N> less = new ArrayList<>(nodes);
-        less.remove(middle(count));
-        return new Members<>(nodes, more, less);
+        List<N> nodes = new ArrayList<>(afterJoin.subList(0, count));
+        List<N> afterLeave = new ArrayList<>(nodes);
+        afterLeave.remove(middle(count));
+        return new Members<>(nodes, afterJoin, afterLeave);
     }
 
-    /** The number of the node that leaves. */
+    /** Returns the index of the node to remove. */
     static int middle(int count) {
         return count / 2;
     }
 
     N joiner() {
-        return more.get(more.size() - 1);
+        return afterJoin.get(afterJoin.size() - 1);
     }
 
     N leaver() {

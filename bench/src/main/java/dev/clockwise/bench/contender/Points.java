@@ -9,15 +9,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The points of Clockwise's native ring, for the peers that are written here. */
+/** Computes the points of Clockwise's native ring, for the baseline implementations in this module. */
 public final class Points {
 
-    /** How many a node has. */
     public static final int PER_NODE = 160;
 
     private Points() {}
 
-    /** The points of a node, as signed numbers that are in the order of the positions. */
+    /** Returns a node's points, converted with {@link #signed}. */
     static long[] of(Node node) {
         byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
         ByteBuffer label = ByteBuffer.allocate(id.length + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -30,12 +29,12 @@ public final class Points {
         return points;
     }
 
-    /** A position as a signed number, in the same order. */
+    /** Flips the sign bit, so that signed comparison gives the unsigned order. */
     public static long signed(long position) {
         return position ^ Long.MIN_VALUE;
     }
 
-    /** A point of the ring and the number of its node. */
+    /** A ring point and the index of its node. */
     public record Point(long position, int node) implements Comparable<Point> {
         @Override
         public int compareTo(Point other) {
@@ -43,7 +42,7 @@ public final class Points {
         }
     }
 
-    /** The points of nodes, in order. */
+    /** Returns the points of all nodes, sorted by position. */
     public static List<Point> sorted(List<Node> nodes) {
         List<Point> points = new ArrayList<>(PER_NODE * nodes.size());
         for (int i = 0; i < nodes.size(); i++) {

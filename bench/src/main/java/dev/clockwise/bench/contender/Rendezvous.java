@@ -5,8 +5,8 @@ import dev.clockwise.hash.HashFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Naive rendezvous: the node with the greatest score, which the hashes of key and node are mixed to. */
-final class Rendezvous extends Hashed {
+/** Naive rendezvous hashing: scores every node against the key and picks the highest score. */
+final class Rendezvous extends HashBasedContender {
 
     private final Members<Node> members;
     private final Node[] nodes;
@@ -32,38 +32,38 @@ final class Rendezvous extends Hashed {
 
     @Override
     public Object ownerOfHash(long hash) {
-        long most = Long.MIN_VALUE;
+        long bestScore = Long.MIN_VALUE;
         int owner = 0;
         for (int i = 0; i < seeds.length; i++) {
-            long score = mixed(hash ^ seeds[i]);
-            if (score > most) {
-                most = score;
+            long score = mix(hash ^ seeds[i]);
+            if (score > bestScore) {
+                bestScore = score;
                 owner = i;
             }
         }
         return nodes[owner];
     }
 
-    /** The finish of SplitMix64. */
-    private static long mixed(long value) {
+    /** The SplitMix64 finalizer. */
+    private static long mix(long value) {
         long first = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
         long second = (first ^ (first >>> 27)) * 0x94d049bb133111ebL;
         return second ^ (second >>> 31);
     }
 
     @Override
-    public Contender built() {
+    public Contender rebuild() {
         return new Rendezvous(members);
     }
 
     @Override
-    public Contender joined() {
-        return new Rendezvous(members, members.more());
+    public Contender addNode() {
+        return new Rendezvous(members, members.afterJoin());
     }
 
     @Override
-    public Contender left() {
-        return new Rendezvous(members, members.less());
+    public Contender removeNode() {
+        return new Rendezvous(members, members.afterLeave());
     }
 
     @Override

@@ -5,8 +5,8 @@ import dev.clockwise.bench.contender.Points.Point;
 import java.util.Arrays;
 import java.util.List;
 
-/** A ring as a sorted array of points that is searched by halves; built anew for every change. */
-final class SortedArrayRing extends Hashed {
+/** A ring stored as a sorted array with binary search. Rebuilt on every change. */
+final class SortedArrayRing extends HashBasedContender {
 
     private final Members<Node> members;
     private final Node[] nodes;
@@ -41,18 +41,18 @@ final class SortedArrayRing extends Hashed {
     }
 
     @Override
-    public Contender built() {
+    public Contender rebuild() {
         return new SortedArrayRing(members);
     }
 
     @Override
-    public Contender joined() {
-        return new SortedArrayRing(members, members.more());
+    public Contender addNode() {
+        return new SortedArrayRing(members, members.afterJoin());
     }
 
     @Override
-    public Contender left() {
-        return new SortedArrayRing(members, members.less());
+    public Contender removeNode() {
+        return new SortedArrayRing(members, members.afterLeave());
     }
 
     @Override

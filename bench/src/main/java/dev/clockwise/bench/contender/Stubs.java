@@ -3,24 +3,27 @@ package dev.clockwise.bench.contender;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 
-/** Objects that stand for a connection to a server. */
+/** Creates stubs for the connection interfaces of client libraries. */
 final class Stubs {
 
     private Stubs() {}
 
-    /** An object of this interface whose methods return these answers, by name; others are refused. */
-    static <T> T of(Class<T> type, Map<String, Object> answers) {
+    /**
+     * Returns a proxy whose methods return fixed results by method name. Other methods throw, except for {@code equals}
+     * and {@code hashCode}.
+     */
+    static <T> T of(Class<T> type, Map<String, Object> resultsByMethod) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, given) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     String name = method.getName();
-                    Object answer = answers.get(name);
-                    if (answer != null) {
-                        return answer;
+                    Object result = resultsByMethod.get(name);
+                    if (result != null) {
+                        return result;
                     }
                     return switch (name) {
                         case "hashCode" -> System.identityHashCode(proxy);
-                        case "equals" -> proxy == given[0];
-                        default -> throw new UnsupportedOperationException(name + " of a stub");
+                        case "equals" -> proxy == arguments[0];
+                        default -> throw new UnsupportedOperationException(name + " is not stubbed");
                     };
                 }));
     }

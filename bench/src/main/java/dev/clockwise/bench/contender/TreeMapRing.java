@@ -4,8 +4,8 @@ import dev.clockwise.Node;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A ring as it is written most often: a tree from point to node. A node joins and leaves in place. */
-final class TreeMapRing extends Hashed {
+/** The textbook ring: a {@code TreeMap} from point to node. Changes are made in place. */
+final class TreeMapRing extends HashBasedContender {
 
     private final Members<Node> members;
     private final TreeMap<Long, Node> tree = new TreeMap<>();
@@ -39,19 +39,19 @@ final class TreeMapRing extends Hashed {
     }
 
     @Override
-    public Contender built() {
+    public Contender rebuild() {
         return new TreeMapRing(members);
     }
 
     @Override
-    public Contender joined() {
+    public Contender addNode() {
         add(members.joiner());
         undo = () -> remove(members.joiner());
         return this;
     }
 
     @Override
-    public Contender left() {
+    public Contender removeNode() {
         remove(members.leaver());
         undo = () -> add(members.leaver());
         return this;
@@ -70,7 +70,7 @@ final class TreeMapRing extends Hashed {
 
     @Override
     public Object[] nodes() {
-        return members.more().toArray();
+        return members.afterJoin().toArray();
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** What is compared: Clockwise's placements, and peers, each behind one small interface. */
+/** Adapters that give Clockwise and other libraries a common interface for benchmarking. */
 @NullMarked
 package dev.clockwise.bench.contender;
 

@@ -1,4 +1,4 @@
-/** What detection of hot keys costs, and what the near cache gains. */
+/** Benchmarks for hot key detection and the near cache. */
 @NullMarked
 package dev.clockwise.bench.hot;
 

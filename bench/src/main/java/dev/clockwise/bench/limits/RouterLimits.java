@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Drives {@code clockwise up} in front of two real servers to its limits, one after the other, and prints a table: what
- * was done, whether it was right, and the memory of the router's process.
+ * Stress-tests {@code clockwise up} with two real servers. Prints a table with the outcome of each scenario and the
+ * router's memory use.
  */
 public final class RouterLimits {
 
-    private static final int DEEP = 10_000;
-    private static final int ASKED = 1_000;
+    private static final int PIPELINE_DEPTH = 10_000;
+    private static final int PROBE_REQUESTS = 1_000;
     private static final long MEBIBYTE = 1 << 20;
 
     private final RouterProcess router;
@@ -34,51 +34,52 @@ public final class RouterLimits {
     }
 
     /**
-     * Runs it.
+     * Runs the scenarios.
      *
-     * @param arguments the script {@code clockwise}; then how many MiB the large value has, how many idle clients there
-     *     are, how many slow readers, how often each asks, and for how many KiB
+     * @param arguments the path of the {@code clockwise} launcher, the size of the large value in MiB, the number of
+     *     idle clients, the number of slow readers, the requests per slow reader, and the reply size in KiB
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Path folder = Files.createTempDirectory("clockwise-limits-");
-        try (RedisServer one = RedisServer.start();
-                RedisServer other = RedisServer.start();
+        Path directory = Files.createTempDirectory("clockwise-limits-");
+        try (RedisServer first = RedisServer.start();
+                RedisServer second = RedisServer.start();
                 RouterProcess router =
-                        new RouterProcess(Path.of(arguments[0]), folder, List.of(one.port(), other.port()))) {
+                        new RouterProcess(Path.of(arguments[0]), directory, List.of(first.port(), second.port()))) {
             RouterLimits limits = new RouterLimits(router);
             System.out.println("| what | outcome | RSS after, MiB | peak RSS until then, MiB |");
             System.out.println("|---|---|---|---|");
-            limits.begin();
-            limits.row("started", "–");
-            limits.deep();
-            limits.large(Integer.parseInt(arguments[1]));
-            limits.idle(Integer.parseInt(arguments[2]));
-            limits.slow(Integer.parseInt(arguments[3]), Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
+            limits.awaitReady();
+            limits.printRow("started", "–");
+            limits.testDeepPipeline();
+            limits.testLargeValue(Integer.parseInt(arguments[1]));
+            limits.testIdleClients(Integer.parseInt(arguments[2]));
+            limits.testSlowReaders(
+                    Integer.parseInt(arguments[3]), Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
         } finally {
-            Files.deleteIfExists(folder.resolve("topology.yaml"));
-            Files.delete(folder);
+            Files.deleteIfExists(directory.resolve("topology.yaml"));
+            Files.delete(directory);
         }
     }
 
-    /** Waits until keys of all nodes are served: a java that has just begun is slow. */
-    private void begin() throws IOException {
+    /** Waits until the router serves keys on all nodes, because a cold JVM is slow to connect. */
+    private void awaitReady() throws IOException {
         String last = "";
         for (int i = 0; i < 300; i++) {
-            last = served();
+            last = measureLatency();
             if (!last.contains("**")) {
                 return;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
-        throw new IOException("the router does not serve: " + last);
+        throw new IOException("the router is not serving requests: " + last);
     }
 
-    private void row(String what, String outcome) throws IOException {
+    private void printRow(String scenario, String outcome) throws IOException {
         ProcessMemory memory = router.memory();
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %s | %,d | %,d |%n",
-                what,
+                scenario,
                 outcome,
                 memory.residentBytes() / MEBIBYTE,
                 memory.peakBytes() / MEBIBYTE);
@@ -92,52 +93,52 @@ public final class RouterLimits {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Many commands on one connection before a reply is read. */
-    private void deep() throws IOException {
-        long begin = System.nanoTime();
-        boolean right = true;
+    /** Pipelines many commands on one connection before reading any reply. */
+    private void testDeepPipeline() throws IOException {
+        long startNanos = System.nanoTime();
+        boolean correct = true;
         try (TestClient client = router.connect()) {
-            for (int i = 0; i < DEEP; i++) {
+            for (int i = 0; i < PIPELINE_DEPTH; i++) {
                 client.send("APPEND", "deep:" + i, "value " + i);
             }
-            for (int i = 0; i < DEEP; i++) {
-                right &= client.readNumber() == ("value " + i).length();
+            for (int i = 0; i < PIPELINE_DEPTH; i++) {
+                correct &= client.readNumber() == ("value " + i).length();
             }
-            for (int i = 0; i < DEEP; i++) {
+            for (int i = 0; i < PIPELINE_DEPTH; i++) {
                 client.send("GET", "deep:" + i);
             }
-            for (int i = 0; i < DEEP; i++) {
-                right &= Arrays.equals(client.readBytes(), bytes("value " + i));
+            for (int i = 0; i < PIPELINE_DEPTH; i++) {
+                correct &= Arrays.equals(client.readBytes(), bytes("value " + i));
             }
         }
-        row(
-                String.format(Locale.ROOT, "%,d commands deep, twice", DEEP),
-                (right ? "all in order, " : "**WRONG**, ") + millis(System.nanoTime() - begin));
+        printRow(
+                String.format(Locale.ROOT, "%,d commands deep, twice", PIPELINE_DEPTH),
+                (correct ? "all in order, " : "**WRONG**, ") + millis(System.nanoTime() - startNanos));
     }
 
-    /** A large value, there and back. */
-    private void large(int mebibytes) throws IOException {
+    /** Writes a large value and reads it back. */
+    private void testLargeValue(int mebibytes) throws IOException {
         byte[] value = new byte[Math.toIntExact(mebibytes * MEBIBYTE)];
         new SplittableRandom(7).nextBytes(value);
         try (TestClient client = router.connect()) {
-            long begin = System.nanoTime();
+            long startNanos = System.nanoTime();
             client.send(TestClient.request(bytes("APPEND"), bytes("large"), value));
-            boolean right = client.readNumber() == value.length;
+            boolean correct = client.readNumber() == value.length;
             long written = System.nanoTime();
             client.send("GET", "large");
-            right &= Arrays.equals(client.readBytes(), value);
+            correct &= Arrays.equals(client.readBytes(), value);
             long read = System.nanoTime();
             client.send("DEL", "large");
-            right &= client.readNumber() == 1;
-            row(
+            correct &= client.readNumber() == 1;
+            printRow(
                     "a value of " + mebibytes + " MiB",
-                    (right ? "equal" : "**WRONG**") + ", written in " + millis(written - begin) + ", read in "
+                    (correct ? "equal" : "**WRONG**") + ", written in " + millis(written - startNanos) + ", read in "
                             + millis(read - written));
         }
     }
 
-    /** Clients that do nothing, while another is served. */
-    private void idle(int count) throws IOException, InterruptedException {
+    /** Measures latency and CPU use with many idle connections. */
+    private void testIdleClients(int count) throws IOException, InterruptedException {
         String java = ProcessHandle.current().info().command().orElse("java");
         String classes = Objects.requireNonNull(System.getProperty("java.class.path"));
         Process idle = new ProcessBuilder(
@@ -146,15 +147,17 @@ public final class RouterLimits {
                 .start();
         try {
             String line = idle.inputReader(StandardCharsets.UTF_8).readLine();
-            row(
+            printRow(
                     String.format(Locale.ROOT, "%,d idle clients", count),
-                    ("open".equals(line) ? "all open; " : "**WRONG**; ") + served());
-            settle();
+                    ("open".equals(line) ? "all open; " : "**WRONG**; ") + measureLatency());
+            awaitStableMemory();
             long before = router.processorTime().toNanos();
-            long begin = System.nanoTime();
+            long startNanos = System.nanoTime();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
-            long percent = (router.processorTime().toNanos() - before) * 1000 / (System.nanoTime() - begin);
-            row("the same, nobody asks for 5 s", String.format(Locale.ROOT, "%.1f %% of a processor", percent / 10.0));
+            long percent = (router.processorTime().toNanos() - before) * 1000 / (System.nanoTime() - startNanos);
+            printRow(
+                    "the same, with no requests for 5 s",
+                    String.format(Locale.ROOT, "%.1f %% of a processor", percent / 10.0));
         } finally {
             idle.getOutputStream().close();
             if (!idle.waitFor(20, TimeUnit.SECONDS)) {
@@ -163,66 +166,66 @@ public final class RouterLimits {
         }
     }
 
-    /** How another client is served meanwhile. */
-    private String served() throws IOException {
-        long[] nanos = new long[ASKED];
-        int refused = 0;
-        String why = "";
+    /** Measures the latency seen by a separate, well-behaved client. */
+    private String measureLatency() throws IOException {
+        long[] nanos = new long[PROBE_REQUESTS];
+        int errors = 0;
+        String lastError = "";
         try (TestClient client = router.connect()) {
-            for (int i = 0; i < ASKED; i++) {
-                long begin = System.nanoTime();
+            for (int i = 0; i < PROBE_REQUESTS; i++) {
+                long startNanos = System.nanoTime();
                 client.send("INCRBY", "count:" + i, "1");
                 try {
                     client.readNumber();
                 } catch (IOException error) {
-                    refused++;
-                    why = String.valueOf(error.getMessage());
-                    if (!why.contains("\"-")) {
+                    errors++;
+                    lastError = String.valueOf(error.getMessage());
+                    if (!lastError.contains("\"-")) {
                         throw error;
                     }
                 }
-                nanos[i] = System.nanoTime() - begin;
+                nanos[i] = System.nanoTime() - startNanos;
             }
         }
         Arrays.sort(nanos);
-        String times = "another asks " + ASKED + " times, p50 " + millis(nanos[ASKED / 2]) + ", p99 "
-                + millis(nanos[ASKED * 99 / 100]) + ", longest " + millis(nanos[ASKED - 1]);
-        return refused == 0 ? times : times + ", **" + refused + " errors**, the last: " + why;
+        String summary = PROBE_REQUESTS + " requests from another client: p50 " + millis(nanos[PROBE_REQUESTS / 2])
+                + ", p99 " + millis(nanos[PROBE_REQUESTS * 99 / 100]) + ", max " + millis(nanos[PROBE_REQUESTS - 1]);
+        return errors == 0 ? summary : summary + ", **" + errors + " errors**, the last: " + lastError;
     }
 
-    /** Clients that ask for much and do not read. */
-    private void slow(int count, int times, int kibibytes) throws IOException {
+    /** Measures latency while other clients request large replies without reading them. */
+    private void testSlowReaders(int count, int requestsPerClient, int kibibytes) throws IOException {
         try (TestClient client = router.connect()) {
             client.send(TestClient.request(bytes("APPEND"), bytes("big"), new byte[kibibytes << 10]));
             if (client.readNumber() != kibibytes << 10) {
                 throw new IOException("the value was not written");
             }
         }
-        String what = String.format(
+        String scenario = String.format(
                 Locale.ROOT,
-                "%,d slow readers, each asks %,d times for %,d KiB (%,d MiB in all)",
+                "%,d slow readers, each with %,d requests for %,d KiB (%,d MiB in total)",
                 count,
-                times,
+                requestsPerClient,
                 kibibytes,
-                ((long) count * times * kibibytes) >> 10);
-        try (SlowReaders readers = SlowReaders.open(router.port(), count, "GET big", times)) {
-            settle();
-            String served = served();
-            row(what, served);
-            row("of them closed by the router", "" + readers.closedByServer());
+                ((long) count * requestsPerClient * kibibytes) >> 10);
+        try (SlowReaders readers = SlowReaders.open(router.port(), count, "GET big", requestsPerClient)) {
+            awaitStableMemory();
+            String latency = measureLatency();
+            printRow(scenario, latency);
+            printRow("slow readers closed by the router", "" + readers.closedByServer());
         }
-        settle();
-        row("they have left", served());
+        awaitStableMemory();
+        printRow("after they disconnect", measureLatency());
     }
 
-    /** Until the memory has not grown for two seconds. */
-    private void settle() throws IOException {
-        long most = 0;
+    /** Waits until memory use has not grown for two seconds. */
+    private void awaitStableMemory() throws IOException {
+        long peakBytes = 0;
         for (int quiet = 0; quiet < 20; quiet++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            long now = router.memory().residentBytes();
-            if (now > most) {
-                most = now;
+            long residentBytes = router.memory().residentBytes();
+            if (residentBytes > peakBytes) {
+                peakBytes = residentBytes;
                 quiet = 0;
             }
         }

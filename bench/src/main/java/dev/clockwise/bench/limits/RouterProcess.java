@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** {@code clockwise up} in a process of its own, in front of servers at some ports. Not thread-safe. */
+/** Runs {@code clockwise up} as a child process in front of local Redis servers. Not thread-safe. */
 public final class RouterProcess implements AutoCloseable {
 
     private static final String SERVING = "serving Redis clients on 127.0.0.1:";
@@ -24,23 +24,23 @@ public final class RouterProcess implements AutoCloseable {
     private final int port;
 
     /**
-     * Starts it, and waits until it serves.
+     * Starts the router and waits until it is listening.
      *
-     * @param launcher the script {@code clockwise}
-     * @param folder where its topology is written
-     * @param options further options of {@code up}
-     * @throws IOException if it ends before it serves
+     * @param launcher the path of the {@code clockwise} launcher
+     * @param directory the directory for the topology file
+     * @param options additional options for {@code up}
+     * @throws IOException if the router exits during startup
      */
-    public RouterProcess(Path launcher, Path folder, List<Integer> ports, String... options) throws IOException {
+    public RouterProcess(Path launcher, Path directory, List<Integer> ports, String... options) throws IOException {
         StringBuilder document = new StringBuilder("clockwise: 1\nepoch: 1\nplacement: { type: ring }\nnodes:\n");
-        for (int at : ports) {
+        for (int nodePort : ports) {
             document.append("  - { id: node-")
-                    .append(at)
+                    .append(nodePort)
                     .append(", address: \"redis://127.0.0.1:")
-                    .append(at)
+                    .append(nodePort)
                     .append("\" }\n");
         }
-        Path topology = Files.writeString(folder.resolve("topology.yaml"), document);
+        Path topology = Files.writeString(directory.resolve("topology.yaml"), document);
         List<String> command =
                 new ArrayList<>(List.of(launcher.toString(), "up", "-t", topology.toString(), "--port", "0"));
         command.addAll(List.of(options));
@@ -53,17 +53,17 @@ public final class RouterProcess implements AutoCloseable {
             line = out.readLine();
         }
         if (line == null) {
-            throw new IOException(launcher + " up ended before it served");
+            throw new IOException(launcher + " up exited during startup");
         }
         port = Integer.parseInt(line.substring(SERVING.length()).replaceFirst("[^0-9].*", ""));
     }
 
-    /** Where it serves clients. */
+    /** Returns the client port. */
     public int port() {
         return port;
     }
 
-    /** A new client. */
+    /** Opens a client connection. */
     public TestClient connect() throws IOException {
         return new TestClient(port);
     }
@@ -72,7 +72,7 @@ public final class RouterProcess implements AutoCloseable {
         return ProcessMemory.of(process.toHandle());
     }
 
-    /** The processor's time that it took so far. */
+    /** Returns the CPU time used so far. */
     public Duration processorTime() {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
@@ -82,7 +82,7 @@ public final class RouterProcess implements AutoCloseable {
         process.destroy();
         try {
             process.onExit().get(20, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException late) {
+        } catch (ExecutionException | TimeoutException notStopped) {
             process.destroyForcibly().onExit().join();
         } catch (InterruptedException e) {
             process.destroyForcibly().onExit().join();

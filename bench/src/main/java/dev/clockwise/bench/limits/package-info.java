@@ -1,4 +1,4 @@
-/** What the router bears: large values, deep pipelines, many idle clients, and clients that do not read. */
+/** Router stress tests: large values, deep pipelines, many idle clients, and clients that do not read. */
 @NullMarked
 package dev.clockwise.bench.limits;
 

@@ -13,25 +13,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
-/** Plays the opening scene in Chromium, and reads from the trace what it cost the main thread. */
+/** Plays the web UI's opening animation in Chromium and reports its main-thread CPU time from a trace. */
 public final class Opening {
 
     private static final int ROUNDS = 5;
 
-    /** Waits in the page and looks seldom, so that waiting adds almost nothing to the trace. */
-    private static final String RESTS =
+    /** Polls infrequently from within the page, so that waiting barely affects the trace. */
+    private static final String AWAIT_ANIMATION_END =
             "new Promise(done => setInterval(() => document.querySelector('[data-done=true]') && done(), 500))";
 
     private Opening() {}
 
-    /** Takes an empty folder and the page's address. Then {@code -picture}, or addresses to measure in turns with it. */
+    /**
+     * Runs the benchmark. The arguments are an empty directory, the page URL, and then either {@code -picture} to take
+     * screenshots or more URLs to compare.
+     */
     public static void main(String[] arguments) throws IOException {
         List<String> pages = List.of(arguments).subList(1, arguments.length);
         try (Chromium browser = new Chromium(Path.of(arguments[0]))) {
-            browser.prefer("light", false);
+            browser.emulatePreferences("light", false);
             if (pages.contains("-picture")) {
                 browser.open(pages.get(0));
-                browser.eval(RESTS);
+                browser.eval(AWAIT_ANIMATION_END);
                 save(browser, "page.png");
                 browser.open(pages.get(0) + "fleet");
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(50));
@@ -54,21 +57,24 @@ public final class Opening {
     }
 
     private static List<JsonNode> trace(Chromium browser, String page) {
-        browser.forget();
+        browser.clearPageAndEvents();
         browser.call(
                 "Tracing.start", Map.of("categories", "-*,devtools.timeline,disabled-by-default-devtools.timeline"));
         browser.open(page);
-        browser.eval(RESTS);
+        browser.eval(AWAIT_ANIMATION_END);
         browser.call("Tracing.end", Map.of());
         browser.until(
-                "the trace is whole",
+                "the trace is complete",
                 () -> !browser.events("Tracing.tracingComplete").isEmpty());
         return browser.events("Tracing.dataCollected").stream()
                 .flatMap(part -> part.get("value").valueStream())
                 .toList();
     }
 
-    /** Times are the thread's own processor time. Motion is the last five seconds, so without loading and the rest before. */
+    /**
+     * Formats a result row using thread CPU time. The "in motion" values cover the last five seconds, which excludes
+     * page load.
+     */
     private static String row(String page, List<JsonNode> trace) {
         List<JsonNode> frames = named(trace, "FireAnimationFrame");
         JsonNode last = frames.get(frames.size() - 1);
@@ -77,13 +83,13 @@ public final class Opening {
                 .filter(task -> task.get("pid").equals(last.get("pid"))
                         && task.get("tid").equals(last.get("tid")))
                 .toList();
-        long drawn = millis(frames, start).getCount();
+        long frameCount = millis(frames, start).getCount();
         return String.format(
                 Locale.ROOT,
                 "| %s | %d | %.1f | %.1f | %.1f |",
                 page,
-                drawn,
-                millis(tasks, start).getSum() / (double) drawn,
+                frameCount,
+                millis(tasks, start).getSum() / (double) frameCount,
                 millis(tasks, start).getMax(),
                 millis(tasks, 0).getMax());
     }

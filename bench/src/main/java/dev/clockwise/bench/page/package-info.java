@@ -1,4 +1,4 @@
-/** What the page costs a browser, and its picture for the README. The script {@code bench/page} runs it. */
+/** Measures the web UI's rendering cost and takes the README screenshots. Run by the script {@code bench/page}. */
 @NullMarked
 package dev.clockwise.bench.page;
 

@@ -1,6 +1,6 @@
 package dev.clockwise.bench.replication;
 
-import dev.clockwise.bench.limits.Load;
+import dev.clockwise.bench.limits.LoadGenerator;
 import dev.clockwise.bench.limits.RouterProcess;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.testkit.RedisServer;
@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Measures a fleet with two replicas beside one without, and Redis' own replica beside a single server. It prints Markdown. */
+/**
+ * Measures the throughput cost and failover time of Clockwise's replication, and compares the cost with native Redis
+ * replication. Prints Markdown.
+ */
 public final class ReplicationBench {
 
     private static final int SERVERS = 4;
@@ -31,7 +34,7 @@ public final class ReplicationBench {
 
     private final Path launcher;
     private final int rounds;
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     private record Fleet(RouterProcess router, List<RedisServer> servers, Path topology) {}
 
@@ -41,51 +44,51 @@ public final class ReplicationBench {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param arguments the script {@code clockwise}, and the number of rounds
+     * @param arguments the path of the {@code clockwise} launcher, and the number of rounds
      */
     public static void main(String[] arguments) throws Exception {
         ReplicationBench bench = new ReplicationBench(Path.of(arguments[0]), Integer.parseInt(arguments[1]));
         try {
             bench.run();
         } finally {
-            while (!bench.opened.isEmpty()) {
-                bench.opened.pop().close();
+            while (!bench.resources.isEmpty()) {
+                bench.resources.pop().close();
             }
         }
     }
 
-    private <T extends AutoCloseable> T own(T part) {
-        opened.push(part);
-        return part;
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
     }
 
     private void run() throws Exception {
-        Fleet plain = fleet(SERVERS);
-        Fleet replicated = replicate(fleet(SERVERS));
-        RedisServer single = own(RedisServer.start());
-        RedisServer primary = own(RedisServer.start("--repl-diskless-sync-delay", "0"));
-        own(RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port())));
+        Fleet unreplicated = startFleet(SERVERS);
+        Fleet replicated = replicate(startFleet(SERVERS));
+        RedisServer single = closeLater(RedisServer.start());
+        RedisServer primary = closeLater(RedisServer.start("--repl-diskless-sync-delay", "0"));
+        closeLater(RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port())));
 
         System.out.println("| who | command | pipeline | without a replica, commands a second | with one | ratio |");
         System.out.println("|---|---|--:|--:|--:|--:|");
         for (int pipeline : List.of(16, 1)) {
-            Load set = sets(pipeline, false);
-            SplittableRandom written = new SplittableRandom(1);
-            Load get = new Load(() -> "GET key:" + written.nextInt(KEYS), 2, pipeline, false);
+            LoadGenerator set = sets(pipeline, false);
+            SplittableRandom random = new SplittableRandom(1);
+            LoadGenerator get = new LoadGenerator(() -> "GET key:" + random.nextInt(KEYS), 2, pipeline, false);
             compare(
                     "Clockwise | SET",
                     pipeline,
                     set,
-                    plain.router().port(),
+                    unreplicated.router().port(),
                     set,
                     replicated.router().port());
             compare(
                     "Clockwise | GET",
                     pipeline,
                     get,
-                    plain.router().port(),
+                    unreplicated.router().port(),
                     get,
                     replicated.router().port());
             compare("Redis, with `WAIT 1` | SET", pipeline, set, single.port(), sets(pipeline, true), primary.port());
@@ -97,7 +100,7 @@ public final class ReplicationBench {
         for (int victim = 0; victim < Math.min(rounds, SERVERS); victim++) {
             failOver(replicated, "server " + (victim + 1), List.of(victim));
         }
-        Fleet zoned = fleet(2 * ZONES);
+        Fleet zoned = startFleet(2 * ZONES);
         replicate(
                 zoned,
                 "--zone",
@@ -123,54 +126,65 @@ public final class ReplicationBench {
         return fleet;
     }
 
-    private static Load sets(int pipeline, boolean wait) {
+    private static LoadGenerator sets(int pipeline, boolean wait) {
         SplittableRandom random = new SplittableRandom(1);
-        return new Load(() -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipeline, wait);
+        return new LoadGenerator(() -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipeline, wait);
     }
 
-    private Fleet fleet(int size) throws IOException, InterruptedException {
-        Path folder = own(Watchdog.ofFolder("clockwise-bench-")).folder();
+    private Fleet startFleet(int size) throws IOException, InterruptedException {
+        Path directory = closeLater(Watchdog.forDirectory("clockwise-bench-")).directory();
         List<RedisServer> servers = new ArrayList<>();
         while (servers.size() < size) {
-            servers.add(own(RedisServer.start()));
+            servers.add(closeLater(RedisServer.start()));
         }
         List<Integer> ports = servers.stream().map(RedisServer::port).toList();
-        RouterProcess router = own(new RouterProcess(launcher, folder, ports, "--admin-port", "off", "--threads", "1"));
-        return new Fleet(router, servers, folder.resolve("topology.yaml"));
+        RouterProcess router =
+                closeLater(new RouterProcess(launcher, directory, ports, "--admin-port", "off", "--threads", "1"));
+        return new Fleet(router, servers, directory.resolve("topology.yaml"));
     }
 
-    /** The first round warms up, and does not count. */
-    private void compare(String what, int pipeline, Load one, int onePort, Load other, int otherPort)
+    /** Prints the median throughput of both setups and their ratio, after one warmup round. */
+    private void compare(
+            String label,
+            int pipeline,
+            LoadGenerator baseline,
+            int baselinePort,
+            LoadGenerator replicated,
+            int replicatedPort)
             throws IOException {
         int commands = pipeline == 1 ? 50_000 : 500_000;
-        double[][] figures = new double[3][rounds];
+        double[][] results = new double[3][rounds];
         for (int round = -1; round < rounds; round++) {
-            int at = Math.max(0, round);
-            figures[0][at] = one.run(onePort, round < 0 ? 2 * commands : commands);
-            figures[1][at] = other.run(otherPort, round < 0 ? 2 * commands : commands);
-            figures[2][at] = figures[1][at] / figures[0][at];
+            int index = Math.max(0, round);
+            results[0][index] = baseline.run(baselinePort, round < 0 ? 2 * commands : commands);
+            results[1][index] = replicated.run(replicatedPort, round < 0 ? 2 * commands : commands);
+            results[2][index] = results[1][index] / results[0][index];
         }
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %d | %,.0f | %,.0f | %.2f |%n",
-                what,
+                label,
                 pipeline,
-                median(figures[0]),
-                median(figures[1]),
-                median(figures[2]));
+                median(results[0]),
+                median(results[1]),
+                median(results[2]));
     }
 
-    private static double median(double[] figures) {
-        double[] sorted = DoubleStream.of(figures).sorted().toArray();
+    private static double median(double[] results) {
+        double[] sorted = DoubleStream.of(results).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** One client reads and one writes, each one key after another, while servers are killed. Then those are started again. */
+    /**
+     * Kills servers while one client is reading and another is writing, prints the impact, and restarts the servers.
+     */
     private void failOver(Fleet fleet, String name, List<Integer> victims) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
         Executor thread = task -> new Thread(task).start();
-        CompletableFuture<long[]> reads = CompletableFuture.supplyAsync(() -> probe(fleet, "GET", "", end), thread);
-        CompletableFuture<long[]> writes = CompletableFuture.supplyAsync(() -> probe(fleet, "SET", " v", end), thread);
+        CompletableFuture<long[]> reads =
+                CompletableFuture.supplyAsync(() -> probe(fleet, "GET", "", deadlineNanos), thread);
+        CompletableFuture<long[]> writes =
+                CompletableFuture.supplyAsync(() -> probe(fleet, "SET", " v", deadlineNanos), thread);
         Thread.sleep(1000);
         victims.forEach(victim -> fleet.servers().get(victim).process().destroyForcibly());
         System.out.printf(
@@ -182,26 +196,29 @@ public final class ReplicationBench {
                 writes.join()[1],
                 writes.join()[2] / 1e6);
         for (int victim : victims) {
-            own(RedisServer.start(fleet.servers().get(victim).port()));
+            closeLater(RedisServer.start(fleet.servers().get(victim).port()));
         }
         while (Files.readString(fleet.topology()).contains("missing:")) {
             Thread.sleep(100);
         }
     }
 
-    /** Returns the commands, the failed ones, and the longest time between two good ones. */
-    private static long[] probe(Fleet fleet, String command, String value, long end) {
-        long[] found = new long[3];
+    /**
+     * Sends commands until the deadline. Returns the total count, the failure count, and the longest gap between
+     * successes in nanoseconds.
+     */
+    private static long[] probe(Fleet fleet, String command, String value, long deadlineNanos) {
+        long[] stats = new long[3];
         try (TestClient client = fleet.router().connect()) {
-            for (long good = System.nanoTime(); System.nanoTime() < end; found[0]++) {
-                if (client.ask(command + " key:" + found[0] % KEYS + value).startsWith("-")) {
-                    found[1]++;
+            for (long lastSuccessNanos = System.nanoTime(); System.nanoTime() < deadlineNanos; stats[0]++) {
+                if (client.call(command + " key:" + stats[0] % KEYS + value).startsWith("-")) {
+                    stats[1]++;
                 } else {
-                    found[2] = Math.max(found[2], System.nanoTime() - good);
-                    good = System.nanoTime();
+                    stats[2] = Math.max(stats[2], System.nanoTime() - lastSuccessNanos);
+                    lastSuccessNanos = System.nanoTime();
                 }
             }
-            return found;
+            return stats;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

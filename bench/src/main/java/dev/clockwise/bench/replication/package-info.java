@@ -1,4 +1,4 @@
-/** What replication along the ring costs, and how fast it fails over. */
+/** Benchmarks for replication overhead and failover time. */
 @NullMarked
 package dev.clockwise.bench.replication;
 

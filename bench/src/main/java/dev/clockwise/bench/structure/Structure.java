@@ -2,9 +2,12 @@ package dev.clockwise.bench.structure;
 
 import dev.clockwise.Node;
 
-/** Finds the owner of a position: the node of the first point at or after it, or of the first of all. */
+/**
+ * A ring lookup structure. The owner of a position is the node of the first point at or after it, wrapping around at
+ * the end.
+ */
 public interface Structure {
 
-    /** The owner of a position, which is an unsigned number. */
+    /** Returns the owner of an unsigned position. */
     Node owner(long position);
 }

@@ -2,7 +2,7 @@ package dev.clockwise.bench.structure;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.bench.contender.Clockwise;
+import dev.clockwise.bench.contender.ClockwiseContender;
 import dev.clockwise.bench.contender.Points;
 import dev.clockwise.bench.contender.Points.Point;
 import java.util.Arrays;
@@ -11,13 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/**
- * All structures that are compared. Each has its points as signed numbers in order and the numbers of their nodes, both
- * with the first point once more at the end, at the greatest number.
- */
-@SuppressWarnings("ImmutableEnumChecker") // the makers keep nothing
+/** The ring lookup structures that are benchmarked against each other. */
+@SuppressWarnings("ImmutableEnumChecker") // the factories are stateless
 public enum Structures {
-    CLOCKWISE("Clockwise ring", (nodes, points) -> new OfClockwise(nodes)),
+    CLOCKWISE("Clockwise ring", (nodes, points) -> new ClockwiseRing(nodes)),
     TREE_MAP("`TreeMap`", Tree::new),
     BINARY_SEARCH("`Arrays.binarySearch`", BinarySearch::new),
     BRANCHLESS("branchless search", Branchless::new),
@@ -28,28 +25,28 @@ public enum Structures {
             "owner table and fallback, 32 buckets a point", (nodes, points) -> new OwnerTable(nodes, points, 32));
 
     private final String title;
-    private final BiFunction<List<Node>, List<Point>, Structure> maker;
+    private final BiFunction<List<Node>, List<Point>, Structure> factory;
 
-    Structures(String title, BiFunction<List<Node>, List<Point>, Structure> maker) {
+    Structures(String title, BiFunction<List<Node>, List<Point>, Structure> factory) {
         this.title = title;
-        this.maker = maker;
+        this.factory = factory;
     }
 
-    /** What people call it, in Markdown. */
+    /** Returns the display name, in Markdown. */
     public String title() {
         return title;
     }
 
-    /** The structure over these nodes and the sorted points of Clockwise's ring of them. */
+    /** Builds the structure from the nodes and their sorted ring points. */
     public Structure of(List<Node> nodes, List<Point> points) {
-        return maker.apply(nodes, points);
+        return factory.apply(nodes, points);
     }
 
-    private static final class OfClockwise implements Structure {
+    private static final class ClockwiseRing implements Structure {
         private final Placement ring;
 
-        OfClockwise(List<Node> nodes) {
-            ring = Clockwise.ring(nodes.size()).placement();
+        ClockwiseRing(List<Node> nodes) {
+            ring = ClockwiseContender.ring(nodes.size()).placement();
         }
 
         @Override
@@ -72,12 +69,12 @@ public enum Structures {
         }
     }
 
-    /** Sorted points, the first once more at the end. */
+    /** Sorted points, followed by a sentinel at the maximum position that maps to the first point's node. */
     private abstract static class Sorted implements Structure {
         final Node[] nodes;
         final long[] points;
         final char[] owners;
-        /** How many points there are without the last, which is the first once more. */
+        /** The number of points, excluding the sentinel. */
         final int count;
 
         Sorted(List<Node> nodes, List<Point> list) {
@@ -113,21 +110,24 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            long sought = Points.signed(position);
+            long target = Points.signed(position);
             int first = 0;
             for (int length = points.length; length > 1; length -= length >>> 1) {
                 int half = length >>> 1;
-                first += points[first + half - 1] < sought ? half : 0;
+                first += points[first + half - 1] < target ? half : 0;
             }
             return nodes[owners[first]];
         }
     }
 
-    /** The points as a search by halves meets them: behind the point at i come those at 2i and 2i + 1. */
+    /** A binary search tree in an array: the children of index i are at 2i and 2i + 1. */
     private static final class Eytzinger implements Structure {
         private final Node[] nodes;
         private final long[] tree;
-        /** The number of each point's node; at 0, where a search behind the last point ends, of the first's. */
+        /**
+         * The node index of each point. A search past the last point ends at index 0, which holds the first point's
+         * node.
+         */
         private final char[] owners;
 
         Eytzinger(List<Node> nodes, List<Point> points) {
@@ -138,35 +138,37 @@ public enum Structures {
             fill(points, 0, 1);
         }
 
-        /** Fills the tree under {@code at} with points from {@code next} on; returns the point after them. */
-        private int fill(List<Point> points, int next, int at) {
-            if (at >= tree.length) {
+        /**
+         * Fills the subtree at {@code index} in order, starting with point {@code next}. Returns the next unused point.
+         */
+        private int fill(List<Point> points, int next, int index) {
+            if (index >= tree.length) {
                 return next;
             }
-            int middle = fill(points, next, 2 * at);
-            tree[at] = points.get(middle).position();
-            owners[at] = (char) points.get(middle).node();
-            return fill(points, middle + 1, 2 * at + 1);
+            int middle = fill(points, next, 2 * index);
+            tree[index] = points.get(middle).position();
+            owners[index] = (char) points.get(middle).node();
+            return fill(points, middle + 1, 2 * index + 1);
         }
 
         @Override
         public Node owner(long position) {
-            long sought = Points.signed(position);
-            int at = 1;
-            while (at < tree.length) {
-                at = 2 * at + (tree[at] < sought ? 1 : 0);
+            long target = Points.signed(position);
+            int index = 1;
+            while (index < tree.length) {
+                index = 2 * index + (tree[index] < target ? 1 : 0);
             }
-            return nodes[owners[at >>> (Integer.numberOfTrailingZeros(~at) + 1)]];
+            return nodes[owners[index >>> (Integer.numberOfTrailingZeros(~index) + 1)]];
         }
     }
 
-    /** The bucket of a position, of so many equal ones; at most 2^31 - 1 of them. */
+    /** Maps a position to one of {@code buckets} equal ranges. */
     private static int bucket(long position, int buckets) {
         return (int) (((position >>> 32) * buckets) >>> 32);
     }
 
     private static final class PrefixIndex extends Sorted {
-        /** The first point in each bucket or after it. */
+        /** The index of the first point in or after each bucket. */
         private final int[] first;
 
         PrefixIndex(List<Node> nodes, List<Point> list) {
@@ -183,9 +185,9 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            long sought = Points.signed(position);
+            long target = Points.signed(position);
             int point = first[bucket(position, first.length)];
-            while (points[point] < sought) {
+            while (points[point] < target) {
                 point++;
             }
             return nodes[owners[point]];
@@ -196,7 +198,7 @@ public enum Structures {
         private static final char MIXED = Character.MAX_VALUE;
 
         private final Node[] nodes;
-        /** The owner of each bucket, or that a point lies in it. */
+        /** The owner of each bucket, or {@code MIXED} if the bucket contains a point. */
         private final char[] table;
 
         private final PrefixIndex fallback;
@@ -207,10 +209,10 @@ public enum Structures {
             table = new char[bucketsPerPoint * points.size()];
             int next = 0;
             for (Point point : points) {
-                int in = bucket(Points.signed(point.position()), table.length);
-                Arrays.fill(table, Math.min(next, in), in, (char) point.node());
-                table[in] = MIXED;
-                next = in + 1;
+                int pointBucket = bucket(Points.signed(point.position()), table.length);
+                Arrays.fill(table, Math.min(next, pointBucket), pointBucket, (char) point.node());
+                table[pointBucket] = MIXED;
+                next = pointBucket + 1;
             }
             Arrays.fill(table, next, table.length, (char) points.get(0).node());
         }

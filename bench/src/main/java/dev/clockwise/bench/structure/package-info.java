@@ -1,4 +1,4 @@
-/** Structures that find the owner of a position on a ring, beside Clockwise's own. */
+/** Alternative ring lookup structures, for comparison with Clockwise's. */
 @NullMarked
 package dev.clockwise.bench.structure;
 

@@ -1,8 +1,8 @@
 /**
- * The verb {@code adopt}: leave another system's rule without moving a key.
+ * The {@code adopt} subcommand, which replaces another system's placement rule without moving keys.
  *
- * <p>{@code AdoptCommand} gets the new topology from {@link dev.clockwise.dialect.Adoption}, proves that the owners are
- * the same, and writes it.
+ * <p>{@code AdoptCommand} gets the new topology from {@link dev.clockwise.dialect.Adoption}, verifies that key owners
+ * are unchanged, and writes it.
  */
 @NullMarked
 package dev.clockwise.cli.adopt;

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.mover.audit.Audit.ServerResult;
 import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What {@code audit} found, before any removal or repair. */
-record AuditReport(String name, Revision revision, int budget, List<Count> servers, Divergence copies) {
+/** The results of an audit, before any removal or repair. */
+record AuditReport(String name, Revision revision, int budget, List<ServerResult> servers, Divergence divergence) {
 
     long epoch() {
         return revision.topology().epoch();
@@ -25,12 +25,12 @@ record AuditReport(String name, Revision revision, int budget, List<Count> serve
         return revision.replication().map(Replication::notInSync).orElse(List.of());
     }
 
-    Optional<SyncState.Unavailable> unavailable() {
-        return SyncState.unavailable(revision);
+    Optional<ReplicationStatus.Unavailable> unavailable() {
+        return ReplicationStatus.unavailable(revision);
     }
 
-    /** Such a server is not asked. */
-    boolean isOutOfSync(Count server) {
+    /** Returns whether the server is out of sync, in which case the audit skips it. */
+    boolean isOutOfSync(ServerResult server) {
         return notInSync().stream()
                 .anyMatch(member -> !member.isJoining() && server.ids().contains(member.id()));
     }
@@ -39,26 +39,31 @@ record AuditReport(String name, Revision revision, int budget, List<Count> serve
         return servers.stream().anyMatch(server -> !server.complete() && !isOutOfSync(server));
     }
 
+    /** Returns the number of keys scanned. */
     long seen() {
-        return servers.stream().mapToLong(Count::seen).sum();
+        return servers.stream().mapToLong(ServerResult::seen).sum();
     }
 
     long stray() {
-        return servers.stream().mapToLong(Count::stray).sum();
+        return servers.stream().mapToLong(ServerResult::stray).sum();
     }
 
+    /** Returns the number of stray keys that do not also exist on their owner. */
     long onlyCopies() {
-        return servers.stream().mapToLong(Count::onlyCopies).sum();
+        return servers.stream().mapToLong(ServerResult::onlyCopies).sum();
     }
 
     boolean isComplete() {
-        return servers.stream().allMatch(Count::complete)
+        return servers.stream().allMatch(ServerResult::complete)
                 && notInSync().isEmpty()
                 && unavailable().isEmpty()
-                && copies.unconfirmed() == 0;
+                && divergence.unconfirmed() == 0;
     }
 
     List<String> problems() {
-        return servers.stream().map(Count::problem).filter(Objects::nonNull).toList();
+        return servers.stream()
+                .map(ServerResult::problem)
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

@@ -1,89 +1,91 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.mover.audit.Audit.ServerResult;
 import dev.clockwise.mover.audit.Divergence;
-import dev.clockwise.mover.audit.Removal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.topology.text.Formatting;
 
-/** Prints an {@link AuditReport} for people. */
+/** Renders an {@link AuditReport} as text. */
 final class AuditText {
     private AuditText() {}
 
     static void print(AuditReport report, Terminal terminal) {
-        terminal.line(Styled.bold(report.name()), " (epoch " + report.epoch() + ")");
-        terminal.line();
-        Table table = new Table("NODE", ">KEYS", "SEEN", ">STRAY", ">ONLY COPY", "FOR EXAMPLE");
-        for (Count server : report.servers()) {
-            table.row(
+        terminal.println(Styled.bold(report.name()), " (epoch " + report.epoch() + ")");
+        terminal.println();
+        TextTable table = new TextTable("NODE", ">KEYS", "SEEN", ">STRAY", ">ONLY COPY", "FOR EXAMPLE");
+        for (ServerResult server : report.servers()) {
+            table.addRow(
                     String.join(" = ", server.ids()),
-                    Wording.count(server.seen()),
-                    seen(report, server),
-                    Wording.count(server.stray()),
-                    Wording.count(server.onlyCopies()),
-                    Wording.cut(String.join(", ", server.examples()), 48));
+                    Formatting.count(server.seen()),
+                    scanStatus(report, server),
+                    Formatting.count(server.stray()),
+                    Formatting.count(server.onlyCopies()),
+                    Formatting.truncate(String.join(", ", server.examples()), 48));
         }
         table.print(terminal);
-        terminal.line();
-        terminal.line(Styled.bold(Wording.plural(report.stray(), "stray key") + " among "
-                + Wording.plural(report.seen(), "key") + " (counted)"));
+        terminal.println();
+        terminal.println(Styled.bold(Formatting.plural(report.stray(), "stray key") + " among "
+                + Formatting.plural(report.seen(), "key") + " (counted)"));
         if (report.exceedsBudget()) {
-            terminal.line("Not all keys were seen: "
+            terminal.println("The scan is incomplete: "
                     + (report.problems().isEmpty()
-                            ? "raise --budget (was " + Wording.plural(report.budget(), "key") + " on each server)."
-                            : Wording.plural(report.problems().size(), "server") + " could not be read."));
+                            ? "raise --budget (was " + Formatting.plural(report.budget(), "key") + " on each server)."
+                            : Formatting.plural(report.problems().size(), "server") + " could not be read."));
         }
         if (report.stray() > 0) {
-            terminal.line((report.isReplicated()
-                            ? "A stray key lies on a node that is none of its holders."
-                            : "A stray key lies where its owner is not.")
-                    + " A later change can bring its old value back.");
+            terminal.println((report.isReplicated()
+                            ? "A stray key is stored on a node that is neither its primary nor a replica."
+                            : "A stray key is stored on a node that does not own it.")
+                    + " A later topology change can expose its stale value.");
         }
         if (report.isReplicated()) {
-            printCopies(report, terminal);
+            printDivergence(report, terminal);
         }
     }
 
-    private static String seen(AuditReport report, Count server) {
+    private static String scanStatus(AuditReport report, ServerResult server) {
         if (report.isOutOfSync(server)) {
             return "none";
         }
         return server.problem() != null ? "failed" : server.complete() ? "all" : "part";
     }
 
-    private static void printCopies(AuditReport report, Terminal terminal) {
-        Divergence copies = report.copies();
-        terminal.line(Styled.bold(Wording.plural(copies.differing(), "key differs", "keys differ")
-                + " between in-sync copies, among " + Wording.count(copies.compared()) + " compared"));
-        copies.examples().forEach(example -> terminal.line("  " + example));
-        if (copies.unconfirmed() > 0) {
-            terminal.line(
-                    Wording.count(copies.unconfirmed()) + " more may differ: run the audit again after a repair.");
+    private static void printDivergence(AuditReport report, Terminal terminal) {
+        Divergence divergence = report.divergence();
+        terminal.println(Styled.bold(Formatting.plural(divergence.differing(), "key differs", "keys differ")
+                + " between in-sync copies, among " + Formatting.count(divergence.compared()) + " compared"));
+        divergence.examples().forEach(example -> terminal.println("  " + example));
+        if (divergence.unconfirmed() > 0) {
+            terminal.println(Formatting.count(divergence.unconfirmed())
+                    + " more may differ: run the audit again after a repair.");
         }
         report.notInSync()
-                .forEach(member -> terminal.line(
-                        Styled.warning("Not compared: " + member.id() + " is " + SyncState.of(member) + ".")));
-        report.unavailable().ifPresent(keys -> terminal.line(Styled.warning("Not compared: " + keys.problem() + ".")));
+                .forEach(member -> terminal.println(Styled.warning(
+                        "Not compared: " + member.id() + " is " + ReplicationStatus.describe(member) + ".")));
+        report.unavailable()
+                .ifPresent(keys -> terminal.println(Styled.warning("Not compared: " + keys.problem() + ".")));
     }
 
-    static String missingAtPrimary(Divergence copies) {
-        return "warning: " + Wording.plural(copies.missingAtPrimary(), "key exists", "keys exist")
-                + " only at replicas, so a repair deletes the value for good";
+    static String missingAtPrimaryWarning(Divergence divergence) {
+        return "warning: " + Formatting.plural(divergence.missingAtPrimary(), "key exists", "keys exist")
+                + " only on replicas, so a repair deletes the data permanently";
     }
 
-    static String onlyCopies(AuditReport report) {
-        return "warning: " + Wording.plural(report.onlyCopies(), "stray key is", "stray keys are")
-                + " the only copy: the owner has no such key, so a removal loses the value for good";
+    static String onlyCopyWarning(AuditReport report) {
+        return "warning: " + Formatting.plural(report.onlyCopies(), "stray key is", "stray keys are")
+                + " missing from the owning node, so removal deletes the only copy permanently";
     }
 
-    static void printRemoval(AuditReport report, Removal.Outcome outcome, Terminal terminal) {
-        terminal.line(Styled.bold("Removed " + Wording.plural(outcome.removed(), "key") + "."));
+    static void printRemoval(AuditReport report, StrayKeyRemoval.Outcome outcome, Terminal terminal) {
+        terminal.println(Styled.bold("Removed " + Formatting.plural(outcome.removed(), "key") + "."));
         if (outcome.gone() < report.stray()) {
-            terminal.line(Wording.plural(report.stray() - outcome.gone(), "stray key stays", "stray keys stay")
-                    + ": run the audit again later.");
+            terminal.println(
+                    Formatting.plural(report.stray() - outcome.gone(), "stray key remains", "stray keys remain")
+                            + ": run the audit again later.");
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The verb {@code audit}. {@code AuditCommand} runs {@link dev.clockwise.mover.audit.Audit} and asks before it removes.
- * {@code AuditText} and {@code AuditJson} render one {@code AuditReport}.
+ * The {@code audit} subcommand. {@code AuditCommand} runs {@link dev.clockwise.mover.audit.Audit} and prompts before
+ * changing data. {@code AuditText} and {@code AuditJson} render the {@code AuditReport}.
  */
 @NullMarked
 package dev.clockwise.cli.audit;

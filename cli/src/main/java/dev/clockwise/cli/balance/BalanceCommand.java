@@ -3,12 +3,12 @@ package dev.clockwise.cli.balance;
 import dev.clockwise.Balance;
 import dev.clockwise.KeyBalance;
 import dev.clockwise.Placement;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.nio.file.Path;
@@ -17,16 +17,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise balance}: how even the shares are. */
+/** {@code clockwise balance}: shows how evenly keys are distributed. */
 @Command(
         name = "balance",
-        description = "Prints each node's exact share of the keys against what its weight asks for.",
+        description = "Show each node's share of the keys, compared with its weight.",
         footer = {
             "  clockwise balance --nodes cache-1,cache-2,cache-3=2",
             "  clockwise balance -t examples/weighted.yaml --keys keys.txt",
             "  clockwise balance -t examples/weighted.yaml --json",
             "",
-            "Exit code 1 where no key has an owner, because no node has a weight above 0."
+            "Exits with 1 if keys have no owner because no node has a weight above 0."
         })
 public final class BalanceCommand extends ReportCommand {
 
@@ -36,8 +36,8 @@ public final class BalanceCommand extends ReportCommand {
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "Count these keys too, one a line; - for standard input.")
-    private @Nullable Path keys;
+            description = "Also count the keys in this file, one per line (- for standard input).")
+    private @Nullable Path keyFile;
 
     @Mixin
     private RawOption raw = new RawOption();
@@ -50,19 +50,19 @@ public final class BalanceCommand extends ReportCommand {
     public Integer call() {
         Placement placement = topology.place(terminal);
         KeyBalance counter = null;
-        if (keys != null) {
-            KeyTally tally = new KeyTally(placement);
-            KeyLines.count(KeySource.of(keys, raw), terminal, KeyLines.threads(), tally);
+        if (keyFile != null) {
+            OwnerCounter tally = new OwnerCounter(placement);
+            KeyReader.count(KeySource.of(keyFile, raw), terminal, KeyReader.defaultThreads(), tally);
             counter = tally.balance();
         }
-        Balance balance = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
+        Balance balance = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
         BalanceReport report = new BalanceReport(placement.topology(), balance, counter);
         print(() -> BalanceText.print(report, terminal), report::write);
         if (placement.ownership().nodes().isEmpty()) {
             terminal.out().flush();
-            terminal.warn(TopologyOptions.NO_OWNER);
-            return Exit.FOUND;
+            terminal.warn(TopologyOptions.NO_OWNER_WARNING);
+            return ExitCodes.PROBLEM_FOUND;
         }
-        return Exit.FINE;
+        return ExitCodes.OK;
     }
 }

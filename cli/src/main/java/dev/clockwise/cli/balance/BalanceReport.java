@@ -9,16 +9,16 @@ import dev.clockwise.topology.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every figure that {@code balance} shows.
+ * The results of {@code balance}.
  *
  * @param shares the balance over all possible keys
- * @param counted the counts of the user's keys; null without {@code --keys}
+ * @param counted the per-node counts of the user's keys; null without {@code --keys}
  */
 record BalanceReport(
         Topology topology, Balance shares, @Nullable KeyBalance counted) {
 
     void write(Json json) {
-        json.objects("nodes", shares.nodes(), owned -> writeNode(owned.node(), owned.share(), json))
+        json.objects("nodes", shares.nodes(), nodeShare -> writeNode(nodeShare.node(), nodeShare.share(), json))
                 .balance(shares);
         if (counted != null) {
             json.object("counted", () -> json.number("keys", counted.keys()).balance(counted.balance()));

@@ -3,54 +3,55 @@ package dev.clockwise.cli.balance;
 import dev.clockwise.Balance;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints a {@link BalanceReport} for people. */
+/** Renders a {@link BalanceReport} as text. */
 final class BalanceText {
 
     private BalanceText() {}
 
     static void print(BalanceReport report, Terminal terminal) {
-        String nodes = Wording.plural(report.shares().nodes().size(), "node");
-        terminal.line(Styled.bold(report.topology().rule().type() + " over " + nodes + ", epoch "
+        String nodes = Formatting.plural(report.shares().nodes().size(), "node");
+        terminal.println(Styled.bold(report.topology().rule().type() + " over " + nodes + ", epoch "
                 + report.topology().epoch()));
         table(report).print(terminal);
-        terminal.line(summary(report.shares()));
+        terminal.println(summary(report.shares()));
         if (report.counted() != null) {
-            terminal.line(summary(report.counted().balance()) + " over "
-                    + Wording.plural(report.counted().keys(), "key"));
+            terminal.println(summary(report.counted().balance()) + " over "
+                    + Formatting.plural(report.counted().keys(), "key"));
         }
     }
 
-    private static Table table(BalanceReport report) {
-        Table table = report.counted() == null
-                ? new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
-                : new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
+    private static TextTable table(BalanceReport report) {
+        TextTable table = report.counted() == null
+                ? new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
+                : new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
         double largest = report.shares().nodes().stream()
-                .mapToDouble(owned -> owned.share().toDouble())
+                .mapToDouble(nodeShare -> nodeShare.share().toDouble())
                 .reduce(1e-9, Math::max);
-        for (Balance.NodeShare owned : report.shares().nodes()) {
+        for (Balance.NodeShare nodeShare : report.shares().nodes()) {
             List<String> cells = new ArrayList<>(List.of(
-                    owned.node().id(),
-                    owned.node().weight().toPlainString(),
-                    owned.share().toPercent(2),
-                    owned.ideal().toPercent(2),
-                    owned.node().isActive() ? Wording.ratio(owned.ratio()) : "drained"));
+                    nodeShare.node().id(),
+                    nodeShare.node().weight().toPlainString(),
+                    nodeShare.share().toPercent(2),
+                    nodeShare.ideal().toPercent(2),
+                    nodeShare.node().isActive() ? Formatting.ratio(nodeShare.ratio()) : "drained"));
             if (report.counted() != null) {
-                cells.add(Wording.count(report.counted().keysOf(owned.node().id())));
+                cells.add(Formatting.count(
+                        report.counted().keysOf(nodeShare.node().id())));
             }
-            cells.add(Bars.of(owned.share().toDouble() / largest, 30));
-            table.row(cells.toArray(String[]::new));
+            cells.add(Bars.of(nodeShare.share().toDouble() / largest, 30));
+            table.addRow(cells.toArray(String[]::new));
         }
         return table;
     }
 
     private static String summary(Balance balance) {
-        return "max/mean " + Wording.ratio(balance.maxOverMean()) + ", min/mean " + Wording.ratio(balance.minOverMean())
-                + " (" + balance.method() + ")";
+        return "max/mean " + Formatting.ratio(balance.maxOverMean()) + ", min/mean "
+                + Formatting.ratio(balance.minOverMean()) + " (" + balance.method() + ")";
     }
 }

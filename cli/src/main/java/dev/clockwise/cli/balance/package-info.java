@@ -1,6 +1,7 @@
 /**
- * The verb {@code balance}. {@code BalanceCommand} makes a {@code BalanceReport}, which writes its JSON. {@code
- * BalanceText} prints it as text. {@link dev.clockwise.Balance} computes the shares. {@code KeyTally} counts the user's keys.
+ * The {@code balance} subcommand. {@code BalanceCommand} builds a {@code BalanceReport} from the shares computed by
+ * {@link dev.clockwise.Balance} and the key counts from {@code OwnerCounter}. The report writes its own JSON;
+ * {@code BalanceText} renders it as text.
  */
 @NullMarked
 package dev.clockwise.cli.balance;

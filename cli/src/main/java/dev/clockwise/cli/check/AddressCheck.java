@@ -6,66 +6,75 @@ import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.ExpectedOwnership;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Does a dialect hash the ids, while the real clients hash the addresses? Then most keys have another owner. */
+/**
+ * Detects a dialect (another system's placement rule) that hashes node ids although that system's clients probably hash
+ * addresses. Clockwise and the clients would then disagree on the owner of most keys.
+ */
 final class AddressCheck implements Check {
 
-    /** The attribute that holds the server as another system spells it. */
-    private static final String SERVER = "server";
+    /** The node attribute that holds the server string hashed by the other system. */
+    private static final String SERVER_ATTRIBUTE = "server";
 
     private static final Pattern SCHEME = Pattern.compile("^[a-z][a-z0-9+.-]*://");
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^\\s/@]+:\\d{1,5}");
 
     @Override
-    public List<Finding> findings(CheckInput input) {
+    public List<CheckFinding> findings(CheckInput input) {
         Topology topology = input.topology();
         PlacementRule rule = topology.rule();
-        boolean asks = rule.attributes().contains(SERVER);
-        List<Node> spelled = topology.nodes().stream()
-                .filter(node -> asks && node.isActive() && hashedInstead(node) != null)
+        boolean hashesServerAttribute = rule.attributes().contains(SERVER_ATTRIBUTE);
+        List<Node> suspectNodes = topology.nodes().stream()
+                .filter(node -> hashesServerAttribute && node.isActive() && likelyHashedAddress(node) != null)
                 .toList();
-        if (spelled.isEmpty()) {
+        if (suspectNodes.isEmpty()) {
             return List.of();
         }
-        Placement now = input.placement();
-        Placement meant = Placement.of(withServers(topology, spelled));
-        // An expected movement assumes that a node hashes alike on both sides. Here it does not, so count keys.
-        Movement movement =
-                now.ownership() instanceof ExpectedOwnership ? Trial.counted(now, meant) : Trial.between(now, meant);
+        Placement hashedById = input.placement();
+        Placement hashedByAddress = Placement.of(withServers(topology, suspectNodes));
+        // The statistical estimate assumes that a node hashes identically in both placements. That does not hold here,
+        // so count sample keys instead.
+        Movement movement = hashedById.ownership() instanceof ExpectedOwnership
+                ? ChangeSimulator.sampledMovement(hashedById, hashedByAddress)
+                : ChangeSimulator.movement(hashedById, hashedByAddress);
         if (movement.moved().isZero()) {
             return List.of();
         }
-        Node first = spelled.get(0);
-        String address = String.valueOf(hashedInstead(first));
-        return List.of(new Finding(
+        Node first = suspectNodes.get(0);
+        String address = String.valueOf(likelyHashedAddress(first));
+        return List.of(new CheckFinding(
                 FindingName.ADDRESSES_NOT_HASHED,
-                rule.type() + " hashes the id of " + Wording.plural(spelled.size(), "node")
-                        + ": if clients hash the address, " + Wording.percent(movement.moved())
-                        + " of keys have another owner (" + movement.method() + ")",
+                rule.type() + " hashes the id of " + Formatting.plural(suspectNodes.size(), "node")
+                        + ": if clients hash the address instead, " + Formatting.percent(movement.moved())
+                        + " of keys have a different owner (" + movement.method() + ")",
                 movement.moved().toDouble(),
                 "0 %: Clockwise and the clients hash the same text",
                 "set server: \"" + address + "\" on node " + first.quotedId()
-                        + ", and likewise on the others; accept it if clients hash the ids"));
+                        + ", and likewise on the other nodes; accept this finding if clients hash the ids"));
     }
 
-    /** The address that the other system would hash; null if there is no doubt about this node. */
-    private static @Nullable String hashedInstead(Node node) {
+    /**
+     * Returns the host:port that the other system would hash, or null if the node has none, uses it as its id, or sets
+     * {@code server} explicitly.
+     */
+    private static @Nullable String likelyHashedAddress(Node node) {
         String address = node.address();
-        if (address == null || node.attribute(SERVER) != null) {
+        if (address == null || node.attribute(SERVER_ATTRIBUTE) != null) {
             return null;
         }
         String server = SCHEME.matcher(address).replaceFirst("");
         return HOST_AND_PORT.matcher(server).matches() && !server.equals(node.id()) ? server : null;
     }
 
-    private static Topology withServers(Topology topology, List<Node> spelled) {
+    private static Topology withServers(Topology topology, List<Node> suspectNodes) {
         List<Node> nodes = new ArrayList<>(topology.nodes());
-        nodes.replaceAll(node -> spelled.contains(node) ? node.withAttribute(SERVER, hashedInstead(node)) : node);
+        nodes.replaceAll(node ->
+                suspectNodes.contains(node) ? node.withAttribute(SERVER_ATTRIBUTE, likelyHashedAddress(node)) : node);
         return Topology.of(topology.rule(), nodes).withReplicas(topology.replicas());
     }
 }

@@ -2,19 +2,19 @@ package dev.clockwise.cli.check;
 
 import java.util.List;
 
-/** One topic of the checklist. */
+/** A single production-readiness check run by {@code clockwise check}. */
 interface Check {
 
-    /** What this check finds; empty if all is fine. */
-    List<Finding> findings(CheckInput input);
+    /** Runs the check and returns its findings, which are empty if it passes. */
+    List<CheckFinding> findings(CheckInput input);
 
-    /** All checks, in the order of the output. */
+    /** Returns all checks in output order. */
     static List<Check> all() {
         return List.of(
-                new EvennessCheck(),
+                new BalanceCheck(),
                 new HashCheck(),
                 new ModuloCheck(),
-                new CopiesCheck(),
+                new RedundancyCheck(),
                 new SizeCheck(),
                 new VanishingWeightCheck(),
                 new IdCheck(),

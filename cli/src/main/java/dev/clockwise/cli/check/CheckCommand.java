@@ -3,19 +3,19 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
-import dev.clockwise.cli.options.Numbers;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.math.BigDecimal;
@@ -30,20 +30,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise check}: what about a topology is likely to hurt in production. */
+/** {@code clockwise check}: checks a topology for production risks. */
 @Command(
         name = "check",
         description = {
-            "Prints what is likely to hurt in production.",
-            "Each finding has a figure, a limit and a remedy. docs/checklist.md lists them.",
-            "With --keys it separates skew of the ring from skew of the keys, with --load or --admin it proposes weights. Nothing is"
-                    + " changed."
+            "Check a topology for production risks.",
+            "Each finding shows the measured value, its limit and a remedy. See docs/checklist.md for"
+                    + " all findings.",
+            "With --keys, the check determines whether skew comes from the placement or from the keys."
+                    + " With --load or --admin, it proposes new weights. Nothing is modified."
         },
         footer = {
             "  clockwise check -t examples/three-zones.yaml --accept no-load-check,no-hot-key-strategy",
             "  clockwise check -t examples/three-zones.yaml --accept no-load-check --keys keys.txt",
             "",
-            "Exit code 1 where something was found that is not accepted."
+            "Exits with 1 if there is a finding that is not listed in --accept."
         })
 public final class CheckCommand extends ReportCommand {
 
@@ -53,39 +54,40 @@ public final class CheckCommand extends ReportCommand {
     @Option(
             names = "--balance",
             paramLabel = "RATIO",
-            description = "The greatest max/mean that is wanted (default ${DEFAULT-VALUE}).",
+            description = "Highest acceptable ratio of a node's share to its target share, or max/mean (default"
+                    + " ${DEFAULT-VALUE}).",
             defaultValue = "1.25")
     private String balance = "";
 
     @Option(
             names = "--utilization",
             paramLabel = "PERCENT",
-            description = "How full the nodes are now (default ${DEFAULT-VALUE}).",
+            description = "Current utilization of the nodes (default ${DEFAULT-VALUE}).",
             defaultValue = "70")
     private String utilization = "";
 
     @Option(
             names = "--size",
             paramLabel = "ID=VALUE,…",
-            description = "What nodes can really take relative to each other; 1 where left out.")
+            description = "Relative capacity of each node; nodes that are not listed count as 1.")
     private List<String> sizes = List.of();
 
     @Option(
             names = "--load",
             paramLabel = "ID=VALUE,…",
-            description = "The measured load of every active node, in any unit: proposes weights.")
+            description = "Measured load of every active node, in any unit. Used to propose weights.")
     private List<String> load = List.of();
 
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "A log of accesses: a key a line, once for each access; - for standard input.")
-    private @Nullable Path keys;
+            description = "Access log with one key per line and one line per access (- for standard input).")
+    private @Nullable Path accessLog;
 
     @Option(
             names = "--accept",
             paramLabel = "NAME,…",
-            description = "Findings that are known and fine: shown, not counted.")
+            description = "Findings to accept. They are still shown but do not affect the exit code.")
     private List<String> accepted = List.of();
 
     @Mixin
@@ -100,61 +102,67 @@ public final class CheckCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        Set<FindingName> accept = accepted();
-        BigDecimal wanted = Numbers.decimal("--balance", balance, 1, 1000, "1.25");
-        BigDecimal used = Numbers.decimal("--utilization", utilization, 0, 100, "70");
+        Set<FindingName> acceptedFindings = parseAccepted();
+        BigDecimal maxBalance = NumericOptions.parseDecimal("--balance", balance, 1, 1000, "1.25");
+        BigDecimal utilizationPercent = NumericOptions.parseDecimal("--utilization", utilization, 0, 100, "70");
         NamedTopology named = topology.read(terminal);
-        Map<String, BigDecimal> sizeOf = NodeValues.parse("--size", sizes, named.topology());
-        Map<String, BigDecimal> loadOf =
-                routers.isGiven() ? measured(named.topology()) : NodeValues.parse("--load", load, named.topology());
+        Map<String, BigDecimal> sizeById = NodeValues.parse("--size", sizes, named.topology());
+        Map<String, BigDecimal> loadById =
+                routers.isGiven() ? measureLoad(named.topology()) : NodeValues.parse("--load", load, named.topology());
         if (!load.isEmpty()) {
-            NodeValues.requireAll("--load", loadOf, named.topology());
+            NodeValues.requireAll("--load", loadById, named.topology());
         }
         Placement placement = TopologyOptions.place(terminal, named.topology());
-        Balance shares = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
-        KeyReport accesses = keys == null ? null : count(KeySource.of(keys, raw), placement, shares);
-        CheckInput input = new CheckInput(topology.words(), placement, shares, wanted, used, sizeOf, accesses, null);
-        TopologyName name = topology.name();
-        CheckReport report = Phase.of(
+        Balance shares = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
+        AccessLogReport accesses =
+                accessLog == null ? null : analyzeAccessLog(KeySource.of(accessLog, raw), placement, shares);
+        CheckInput input = new CheckInput(
+                topology.toArguments(), placement, shares, maxBalance, utilizationPercent, sizeById, accesses, null);
+        TopologyLocation name = topology.location();
+        CheckReport report = BusyIndicator.run(
                 terminal,
                 "checking",
                 () -> name != null && name.isCluster()
-                        ? CheckReport.ofCluster(name, input.withLoad(loadOf), accept)
-                        : CheckReport.of(named, input.withLoad(loadOf), accept));
+                        ? CheckReport.ofCluster(name, input.withLoad(loadById), acceptedFindings)
+                        : CheckReport.of(named, input.withLoad(loadById), acceptedFindings));
         print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
-        return report.count() == 0 ? Exit.FINE : Exit.FOUND;
+        return report.unacceptedCount() == 0 ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 
-    /** A node without commands gets a small figure, because the check divides by it. */
-    private Map<String, BigDecimal> measured(Topology measuredAt) {
+    /**
+     * Measures each node's command rate through the routers. An idle node gets a rate of 0.01 to avoid division by
+     * zero.
+     */
+    private Map<String, BigDecimal> measureLoad(Topology servedTopology) {
         if (!load.isEmpty()) {
-            throw new Fault("--load and --admin both give the load: leave one out");
+            throw new CliException("--load and --admin are mutually exclusive");
         }
         Map<String, BigDecimal> rates = new LinkedHashMap<>();
-        MeasuredLoad measured = routers.measure(measuredAt, terminal);
-        measured.blame().ifPresent(terminal::warn);
+        MeasuredLoad measured = routers.measure(servedTopology, terminal);
+        measured.hotKeyWarning().ifPresent(terminal::warn);
         measured.nodes()
                 .forEach((id, rate) -> rates.put(id, BigDecimal.valueOf(Math.max(1, Math.round(100 * rate)), 2)));
         return rates;
     }
 
-    private Set<FindingName> accepted() {
+    private Set<FindingName> parseAccepted() {
         Set<FindingName> names = EnumSet.noneOf(FindingName.class);
         for (String list : accepted) {
-            for (String name : NodeLists.items("--accept", list)) {
+            for (String name : NodeLists.split("--accept", list)) {
                 names.add(FindingName.parse(name)
-                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + name + "\": name one of "
+                        .orElseThrow(() -> new CliException("unknown finding \"" + name + "\" in --accept: use one of "
                                 + String.join(", ", FindingName.names()))));
             }
         }
         return names;
     }
 
-    private KeyReport count(KeySource source, Placement placement, Balance shares) {
-        KeyCounter counter = new KeyCounter(placement);
-        KeyLines.read(source, terminal, counter::add);
+    private AccessLogReport analyzeAccessLog(KeySource source, Placement placement, Balance shares) {
+        AccessLogAnalyzer counter = new AccessLogAnalyzer(placement);
+        KeyReader.read(source, terminal, counter::add);
         if (counter.accesses() == 0) {
-            throw new Fault(source.name("key file") + " holds no keys: name a log of accesses, one key a line");
+            throw new CliException(
+                    source.name("key file") + " contains no keys: specify an access log with one key per line");
         }
         return counter.report(shares);
     }

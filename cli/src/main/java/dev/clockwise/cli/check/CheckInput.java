@@ -18,83 +18,86 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the checks look at.
+ * The input shared by all checks.
  *
- * @param options the options that name the topology on a command line, such as {@code -t topology.yaml}
+ * @param topologyArguments the command-line options that select the topology, such as {@code -t topology.yaml}
  * @param placement the placement of the topology
- * @param balance its shares
- * @param maxBalance the greatest max/mean that is wanted
- * @param utilization how full the nodes are now, in per cent
- * @param sizes what nodes can take relative to each other, by id; empty without {@code --size}
- * @param keys the accesses; null without {@code --keys}
+ * @param balance the node shares of the placement
+ * @param maxBalance the highest acceptable max/mean ratio
+ * @param utilization the current node utilization, in percent
+ * @param sizes relative node capacities by id; empty without {@code --size}
+ * @param keys the access log statistics; null without {@code --keys}
  * @param load the measured load; null without {@code --load}
  */
 record CheckInput(
-        String options,
+        String topologyArguments,
         Placement placement,
         Balance balance,
         BigDecimal maxBalance,
         BigDecimal utilization,
         Map<String, BigDecimal> sizes,
-        @Nullable KeyReport keys,
+        @Nullable AccessLogReport keys,
         @Nullable LoadReport load) {
 
-    /** This input with the load of every active node, by id. An empty map means that nothing was measured. */
+    /** Returns a copy with the given load by node id. An empty map means that load was not measured. */
     CheckInput withLoad(Map<String, BigDecimal> measured) {
         LoadReport report = measured.isEmpty() ? null : LoadReport.of(this, measured);
-        return new CheckInput(options, placement, balance, maxBalance, utilization, sizes, keys, report);
+        return new CheckInput(topologyArguments, placement, balance, maxBalance, utilization, sizes, keys, report);
     }
 
     Topology topology() {
         return placement.topology();
     }
 
-    /** The active nodes with their shares, in the order of ids. */
+    /** Returns the active nodes and their shares, sorted by id. */
     List<Balance.NodeShare> active() {
-        return balance.nodes().stream().filter(each -> each.node().isActive()).toList();
+        return balance.nodes().stream()
+                .filter(nodeShare -> nodeShare.node().isActive())
+                .toList();
     }
 
-    /** The active node that is furthest above what its weight asks for. */
+    /** Returns the active node with the highest ratio of actual share to target share. */
     Balance.NodeShare fullest() {
         return Collections.max(active(), Comparator.comparing(Balance.NodeShare::ratio));
     }
 
-    /** {@link #maxBalance} as an exact fraction. */
-    Share wanted() {
-        return share(maxBalance);
+    /** Returns {@link #maxBalance} as an exact fraction. */
+    Share maxBalanceRatio() {
+        return toFraction(maxBalance);
     }
 
-    /** {@link #maxBalance} as the limit of a finding. */
+    /** Formats {@link #maxBalance} as the limit of a finding. */
     String balanceLimit() {
         return "max/mean " + maxBalance.toPlainString() + " (--balance)";
     }
 
-    /** The command that tries other placements on these nodes. */
+    /** Returns the command line that compares other placements on these nodes. */
     String compareCommand() {
-        return "clockwise compare " + options + " --within " + maxBalance.toPlainString();
+        return "clockwise compare " + topologyArguments + " --within " + maxBalance.toPlainString();
     }
 
-    /** Whether weights decide the shares. They do not in jump, or if the points are given by hand. */
+    /** Returns whether weights determine the shares. They do not for jump or for manually assigned points. */
     boolean hasWeights() {
         PlacementRule rule = topology().rule();
-        boolean byHand =
+        boolean hasManualPoints =
                 rule.spaceOfGivenPoints().isPresent() && Planner.of(rule).isEmpty();
-        return !byHand && !(rule instanceof JumpRule);
+        return !hasManualPoints && !(rule instanceof JumpRule);
     }
 
-    /** What a node can take relative to the others. Without {@code --size} this is its weight. */
+    /** Returns a node's relative capacity, which is its weight unless {@code --size} is given. */
     BigDecimal size(Node node) {
         return sizes.isEmpty() ? node.weight() : sizes.getOrDefault(node.id(), BigDecimal.ONE);
     }
 
-    /** Returns the part of all load that a node should take, by its {@link #size}. */
-    Function<Node, Share> targets() {
-        Share all = share(active().stream().map(each -> size(each.node())).reduce(BigDecimal.ZERO, BigDecimal::add));
-        return node -> share(size(node)).over(all);
+    /** Returns a function from a node to the fraction of total load it should receive, based on its {@link #size}. */
+    Function<Node, Share> targetShares() {
+        Share totalSize = toFraction(
+                active().stream().map(nodeShare -> size(nodeShare.node())).reduce(BigDecimal.ZERO, BigDecimal::add));
+        return node -> toFraction(size(node)).over(totalSize);
     }
 
-    /** A decimal as an exact fraction. It must not be negative. */
-    static Share share(BigDecimal decimal) {
+    /** Converts a non-negative decimal to an exact fraction. */
+    static Share toFraction(BigDecimal decimal) {
         int scale = Math.max(0, decimal.scale());
         return Share.of(decimal.setScale(scale).unscaledValue(), BigInteger.TEN.pow(scale));
     }

@@ -1,11 +1,11 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Topology;
-import dev.clockwise.cli.check.KeyReport.HeavyKey;
+import dev.clockwise.cli.check.AccessLogReport.HeavyKey;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
 
-/** A check as one JSON document. */
+/** Renders a {@link CheckReport} as JSON. */
 final class CheckJson {
 
     private final CheckReport report;
@@ -29,9 +29,9 @@ final class CheckJson {
                                 "placementFingerprint",
                                 topology.placementFingerprint().toString()));
         json.object("balance", () -> json.balance(report.input().balance()));
-        json.objects("findings", report.findings(), this::finding).number("count", report.count());
-        json.objectOrNull("keys", report.input().keys(), this::keys);
-        json.objectOrNull("load", report.input().load(), this::load);
+        json.objects("findings", report.findings(), this::writeFinding).number("count", report.unacceptedCount());
+        json.objectOrNull("keys", report.input().keys(), this::writeKeys);
+        json.objectOrNull("load", report.input().load(), this::writeLoad);
         json.array("hints", report.hints(), json::text);
         json.objects(
                 "zoneLoss",
@@ -43,60 +43,60 @@ final class CheckJson {
                         .text("method", "counted"));
     }
 
-    private void finding(Finding finding) {
+    private void writeFinding(CheckFinding finding) {
         json.text("name", finding.name().toString())
                 .flag("accepted", report.isAccepted(finding))
-                .text("found", finding.found());
-        Double figure = finding.figure();
-        if (figure == null) {
-            json.nothing("figure");
+                .text("found", finding.description());
+        Double value = finding.value();
+        if (value == null) {
+            json.nullField("figure");
         } else {
-            json.number("figure", figure.doubleValue());
+            json.number("figure", value.doubleValue());
         }
         json.text("limit", finding.limit()).text("remedy", finding.remedy());
     }
 
-    private void keys(KeyReport keys) {
+    private void writeKeys(AccessLogReport keys) {
         json.number("accesses", keys.accesses())
                 .number("distinct", keys.distinct())
                 .number("distinctParts", keys.distinctParts());
-        json.object("counted", () -> json.balance(keys.counted()));
-        json.number("chance", keys.chance())
-                .number("ringAndChance", keys.ringAndChance())
+        json.object("counted", () -> json.balance(keys.accessBalance()));
+        json.number("chance", keys.randomSkewBound())
+                .number("ringAndChance", keys.combinedSkewBound())
                 .text("cause", keys.cause().toString())
                 .text("verdict", keys.verdict());
-        heavy("heaviestKeys", keys, keys.keys());
+        writeHeavyKeys("heaviestKeys", keys, keys.keys());
         json.number("keyError", keys.keyError());
-        heavy("heaviestPrefixes", keys, keys.prefixes());
+        writeHeavyKeys("heaviestPrefixes", keys, keys.prefixes());
         json.number("prefixError", keys.prefixError());
     }
 
-    private void heavy(String name, KeyReport keys, List<HeavyKey> heavies) {
-        json.objects(name, heavies, each -> {
-            byte[] bytes = each.key().start();
+    private void writeHeavyKeys(String name, AccessLogReport keys, List<HeavyKey> heavyKeys) {
+        json.objects(name, heavyKeys, heavyKey -> {
+            byte[] bytes = heavyKey.key().leadingBytes();
             json.key(bytes, 0, bytes.length)
-                    .flag("cut", each.key().isCut())
-                    .number("least", each.least())
-                    .number("most", each.most())
-                    .number("part", keys.part(each.least()).toDouble())
-                    .node("node", each.node())
-                    .number("there", each.there());
+                    .flag("cut", heavyKey.key().isTruncated())
+                    .number("least", heavyKey.minCount())
+                    .number("most", heavyKey.maxCount())
+                    .number("part", keys.fractionOfAccesses(heavyKey.minCount()).toDouble())
+                    .node("node", heavyKey.node())
+                    .number("there", heavyKey.countOnNode());
         });
     }
 
-    private void load(LoadReport load) {
+    private void writeLoad(LoadReport load) {
         json.number("maxOverMean", load.fullest().ratio());
         json.objects(
                 "nodes",
                 load.nodes(),
-                each -> json.text("id", each.node().id())
-                        .number("load", each.load().toDouble())
-                        .number("target", each.target().toDouble())
-                        .weight("weight", each.node().weight())
-                        .weight("proposed", each.weight()));
+                nodeLoad -> json.text("id", nodeLoad.node().id())
+                        .number("load", nodeLoad.load().toDouble())
+                        .number("target", nodeLoad.target().toDouble())
+                        .weight("weight", nodeLoad.node().weight())
+                        .weight("proposed", nodeLoad.weight()));
         LoadReport.Proposal proposal = load.proposal();
         if (proposal == null) {
-            json.nothing("moved").nothing("command");
+            json.nullField("moved").nullField("command");
         } else {
             json.object(
                     "moved",

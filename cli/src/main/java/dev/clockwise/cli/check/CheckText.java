@@ -2,20 +2,20 @@ package dev.clockwise.cli.check;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.check.KeyReport.HeavyKey;
+import dev.clockwise.cli.check.AccessLogReport.HeavyKey;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.topology.document.KeyShares;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
 import java.util.List;
 
-/** A check for people: the findings, then the statistics of the keys, then the weights proposed. */
+/** Renders a {@link CheckReport} as text: findings, key statistics and proposed weights. */
 final class CheckText {
 
-    private static final int LISTED = 24;
+    private static final int MAX_ROWS = 24;
 
     private final CheckReport report;
     private final Terminal terminal;
@@ -27,152 +27,156 @@ final class CheckText {
 
     void print() {
         Topology topology = report.input().topology();
-        // A cluster's replicas are not in its topology.
-        String copies =
-                ClusterAddress.isName(report.name()) ? "" : ", " + Wording.copies(topology.replicas()) + " of each key";
-        terminal.line(
+        // The topology of a Redis Cluster does not include its replicas.
+        String copies = ClusterAddress.isClusterUri(report.name())
+                ? ""
+                : ", " + Formatting.copies(topology.replicas()) + " of each key";
+        terminal.println(
                 Styled.bold(report.name()),
                 ": " + topology.rule().type() + " over "
-                        + Wording.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
-        findings();
+                        + Formatting.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
+        printFindings();
         if (!report.zones().isEmpty()) {
-            zones();
+            printZones();
         }
-        KeyReport keys = report.input().keys();
+        AccessLogReport keys = report.input().keys();
         if (keys != null) {
-            keys(keys);
+            printKeys(keys);
         }
         LoadReport load = report.input().load();
         if (load != null) {
-            load(load);
+            printLoad(load);
         }
     }
 
-    private void findings() {
-        for (Finding finding : report.findings()) {
-            terminal.line();
+    private void printFindings() {
+        for (CheckFinding finding : report.findings()) {
+            terminal.println();
             boolean accepted = report.isAccepted(finding);
             String name = finding.name().toString();
-            terminal.line(accepted ? Styled.dim(name + " (accepted)") : Styled.boldWarning(name));
-            field("found", finding.found(), accepted);
-            field("limit", finding.limit(), accepted);
-            field("remedy", finding.remedy(), accepted);
+            terminal.println(accepted ? Styled.dim(name + " (accepted)") : Styled.boldWarning(name));
+            printField("found", finding.description(), accepted);
+            printField("limit", finding.limit(), accepted);
+            printField("remedy", finding.remedy(), accepted);
         }
-        terminal.line();
-        long accepted = report.findings().size() - report.count();
-        String count = report.count() == 0 ? "No findings" : Wording.plural(report.count(), "finding");
-        terminal.line(Styled.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
-        report.hints().forEach(hint -> terminal.line(Styled.dim("Hint: " + hint + ".")));
+        terminal.println();
+        long accepted = report.findings().size() - report.unacceptedCount();
+        String count =
+                report.unacceptedCount() == 0 ? "No findings" : Formatting.plural(report.unacceptedCount(), "finding");
+        terminal.println(Styled.bold(count + (accepted == 0 ? "." : ", " + Formatting.count(accepted) + " accepted.")));
+        report.hints().forEach(hint -> terminal.println(Styled.dim("Hint: " + hint + ".")));
     }
 
-    private void zones() {
-        terminal.line();
-        Table table = new Table("IF THIS ZONE IS LOST", ">NODES", ">KEYS UNAVAILABLE", ">KEYS NOT WRITABLE");
+    private void printZones() {
+        terminal.println();
+        TextTable table = new TextTable("IF THIS ZONE IS LOST", ">NODES", ">KEYS UNAVAILABLE", ">KEYS NOT WRITABLE");
         report.zones().stream()
                 .sorted(Comparator.comparingDouble(ZoneLoss::unwritable).reversed())
-                .limit(LISTED)
-                .forEach(loss -> table.row(
-                        Wording.cut(loss.zone(), 40),
-                        Wording.count(loss.nodes()),
-                        Wording.percent(loss.unavailable()),
-                        Wording.percent(loss.unwritable())));
+                .limit(MAX_ROWS)
+                .forEach(loss -> table.addRow(
+                        Formatting.truncate(loss.zone(), 40),
+                        Formatting.count(loss.nodes()),
+                        Formatting.percent(loss.unavailable()),
+                        Formatting.percent(loss.unwritable())));
         table.print(terminal);
-        int more = report.zones().size() - LISTED;
-        if (more > 0) {
-            terminal.line("… and " + Wording.plural(more, "more zone") + " (--json lists all)");
+        int omitted = report.zones().size() - MAX_ROWS;
+        if (omitted > 0) {
+            terminal.println("… and " + Formatting.plural(omitted, "more zone") + " (--json lists all)");
         }
-        terminal.line("counted on " + Wording.count(KeyShares.SAMPLE)
+        terminal.println("counted on " + Formatting.count(KeyShares.SAMPLE)
                 + " keys, with all other nodes in sync and the default write quorum");
     }
 
-    private void field(String name, String text, boolean dim) {
-        String shown = "  " + name + " ".repeat(8 - name.length()) + text;
-        terminal.line(dim ? Styled.dim(shown) : shown);
+    private void printField(String name, String text, boolean dim) {
+        String line = "  " + name + " ".repeat(8 - name.length()) + text;
+        terminal.println(dim ? Styled.dim(line) : line);
     }
 
-    private void keys(KeyReport keys) {
-        terminal.line();
-        terminal.line(
+    private void printKeys(AccessLogReport keys) {
+        terminal.println();
+        terminal.println(
                 Styled.bold("Keys"),
-                ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
-                        + Wording.plural(keys.distinct(), "different key")
+                ": " + Formatting.plural(keys.accesses(), "access", "accesses") + " of about "
+                        + Formatting.plural(keys.distinct(), "distinct key")
                         + (keys.isTagged()
-                                ? ", with " + Wording.plural(keys.distinctParts(), "different hashed part")
+                                ? ", with " + Formatting.plural(keys.distinctParts(), "distinct hashed part")
                                 : ""));
-        terminal.line("Verdict: " + keys.verdict());
+        terminal.println("Verdict: " + keys.verdict());
         if (!keys.keys().isEmpty()) {
-            terminal.line();
-            heavy("HEAVIEST KEYS", keys, keys.keys(), keys.keyError());
+            terminal.println();
+            printHeavyKeys("HEAVIEST KEYS", keys, keys.keys(), keys.keyError());
         }
         if (!keys.prefixes().isEmpty()) {
-            terminal.line();
-            heavy("HEAVIEST PREFIXES", keys, keys.prefixes(), keys.prefixError());
+            terminal.println();
+            printHeavyKeys("HEAVIEST PREFIXES", keys, keys.prefixes(), keys.prefixError());
         }
         if (keys.keys().isEmpty()) {
-            terminal.line("no key has more than 0.1 % of the accesses");
+            terminal.println("no key has more than 0.1 % of the accesses");
         }
     }
 
-    private void heavy(String heading, KeyReport keys, List<HeavyKey> heavies, long error) {
-        Table table = new Table(heading, ">ACCESSES", ">PART", "WHERE");
-        for (HeavyKey each : heavies) {
-            byte[] bytes = each.key().start();
-            String key = bytes.length == 0 ? "\"\"" : Wording.key(bytes, 0, bytes.length);
-            String text = key + (each.key().isCut() ? "…" : "");
-            table.row(
+    private void printHeavyKeys(String heading, AccessLogReport keys, List<HeavyKey> heavyKeys, long error) {
+        TextTable table = new TextTable(heading, ">ACCESSES", ">PART", "WHERE");
+        for (HeavyKey heavyKey : heavyKeys) {
+            byte[] bytes = heavyKey.key().leadingBytes();
+            String key = bytes.length == 0 ? "\"\"" : Formatting.key(bytes, 0, bytes.length);
+            String text = key + (heavyKey.key().isTruncated() ? "…" : "");
+            table.addRow(
                     text,
-                    (each.least() == each.most() ? "" : "≥ ") + Wording.count(each.least()),
-                    keys.part(each.least()).toPercent(1),
-                    where(each));
+                    (heavyKey.minCount() == heavyKey.maxCount() ? "" : "≥ ") + Formatting.count(heavyKey.minCount()),
+                    keys.fractionOfAccesses(heavyKey.minCount()).toPercent(1),
+                    describeLocation(heavyKey));
         }
         table.print(terminal);
-        terminal.line(
+        terminal.println(
                 error == 0
                         ? "counted exactly"
-                        : "counted in bounded memory: each was accessed at most " + Wording.count(error)
-                                + " times more");
+                        : "approximate counts: each may be too low by up to " + Formatting.count(error));
     }
 
-    private static String where(HeavyKey heavy) {
+    private static String describeLocation(HeavyKey heavy) {
         Node node = heavy.node();
         if (node.isNone()) {
             return "spread";
         }
-        return heavy.there() >= heavy.least()
-                ? "all at " + Wording.id(node)
-                : Math.round(100.0 * heavy.there() / heavy.least()) + " % at " + Wording.id(node) + ", the most";
+        return heavy.countOnNode() >= heavy.minCount()
+                ? "all on " + Formatting.id(node)
+                : Math.round(100.0 * heavy.countOnNode() / heavy.minCount()) + " % on " + Formatting.id(node)
+                        + " (top node)";
     }
 
-    private void load(LoadReport load) {
-        terminal.line();
-        terminal.line(
+    private void printLoad(LoadReport load) {
+        terminal.println();
+        terminal.println(
                 Styled.bold("Load"),
-                ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
+                ": max/mean " + Formatting.ratio(load.fullest().ratio()) + " (measured)");
         LoadReport.Proposal proposal = load.proposal();
         if (proposal == null) {
-            terminal.line("No other weights are proposed: " + load.whyNone() + ".");
+            terminal.println("No new weights are proposed: " + load.noProposalReason() + ".");
             return;
         }
-        Table table = new Table("NODE", ">LOAD", ">TARGET", ">WEIGHT", ">PROPOSED");
-        for (LoadReport.NodeLoad each : load.nodes().stream().limit(LISTED).toList()) {
-            table.row(
-                    Wording.id(each.node()),
-                    Wording.percent(each.load()),
-                    Wording.percent(each.target()),
-                    each.node().weight().toPlainString(),
-                    each.weight().toPlainString());
+        TextTable table = new TextTable("NODE", ">LOAD", ">TARGET", ">WEIGHT", ">PROPOSED");
+        for (LoadReport.NodeLoad nodeLoad :
+                load.nodes().stream().limit(MAX_ROWS).toList()) {
+            table.addRow(
+                    Formatting.id(nodeLoad.node()),
+                    Formatting.percent(nodeLoad.load()),
+                    Formatting.percent(nodeLoad.target()),
+                    nodeLoad.node().weight().toPlainString(),
+                    nodeLoad.weight().toPlainString());
         }
         table.print(terminal);
-        int more = load.nodes().size() - LISTED;
-        if (more > 0) {
-            terminal.line("… and " + Wording.plural(more, "more node") + " (--json lists all, and the command)");
+        int omitted = load.nodes().size() - MAX_ROWS;
+        if (omitted > 0) {
+            terminal.println(
+                    "… and " + Formatting.plural(omitted, "more node") + " (--json lists all, and the command)");
         }
-        terminal.line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method()
-                + "). See how:");
-        terminal.line("  " + (more > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
-        terminal.line("One step changes a weight at most " + LoadReport.MOST_FACTOR
-                + "-fold. It does not help against a hot key.");
-        terminal.line("Measure again after the change. Then add this option, which says what the nodes can take:");
-        terminal.line("  " + (more > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
+        terminal.println("These weights move " + Formatting.percent(proposal.moved()) + " of keys (" + proposal.method()
+                + "). Preview the change with:");
+        terminal.println("  " + (omitted > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
+        terminal.println("Each step changes a weight by a factor of at most " + LoadReport.MAX_WEIGHT_FACTOR
+                + ". Weights do not help with a hot key.");
+        terminal.println("Measure again after the change, and add this option to specify the node capacities:");
+        terminal.println("  " + (omitted > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
     }
 }

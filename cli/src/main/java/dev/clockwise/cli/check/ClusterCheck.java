@@ -2,36 +2,40 @@ package dev.clockwise.cli.check;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.mover.cluster.Cluster;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
 import dev.clockwise.mover.cluster.SlotTransfer;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The checks of a Redis Cluster. It has no document, and a failed node's load goes to its replica, so most other checks do not apply. */
+/**
+ * The checks for Redis Cluster. Most other checks do not apply, because a cluster has no topology document and a failed
+ * node's load goes to its replica.
+ */
 final class ClusterCheck {
     private ClusterCheck() {}
 
-    /** Asks all nodes. */
-    static List<Finding> findings(TopologyName name, CheckInput input) {
-        List<Finding> findings =
-                Cluster.visit(name.withSecrets(), UnaryOperator.identity(), cluster -> ofNodes(cluster, input));
-        // Weights are not stored. So the shares are held against --size or --load if one is given, and else against
-        // equal ones.
+    /** Queries all cluster nodes and returns the findings. */
+    static List<CheckFinding> findings(TopologyLocation name, CheckInput input) {
+        List<CheckFinding> findings = ClusterClient.withCluster(
+                name.withSecrets(), UnaryOperator.identity(), cluster -> checkNodes(cluster, input));
+        // Redis Cluster does not store weights, so compare the shares with --size or --load if given, and with equal
+        // shares otherwise.
         if (input.sizes().isEmpty() && input.load() == null) {
-            new EvennessCheck()
+            new BalanceCheck()
                     .findings(input)
                     .forEach(uneven -> findings.add(withRemedy(
                             uneven,
-                            "even them out with clockwise move " + input.options() + " --weight "
-                                    + input.fullest().node().id() + "=1; accept it if you gave other weights")));
+                            "rebalance with clockwise move " + input.topologyArguments() + " --weight "
+                                    + input.fullest().node().id()
+                                    + "=1; accept this finding if you chose unequal weights")));
         }
         new SizeCheck()
                 .findings(input).stream()
-                        .filter(size -> requireNonNull(size.figure())
+                        .filter(size -> requireNonNull(size.value())
                                 > input.maxBalance().doubleValue())
                         .forEach(findings::add);
         findings.addAll(new KeyCheck().findings(input));
@@ -39,61 +43,68 @@ final class ClusterCheck {
         return findings;
     }
 
-    private static List<Finding> ofNodes(Cluster cluster, CheckInput input) {
-        List<Finding> findings = new ArrayList<>();
-        ClusterSnapshot now = cluster.readSettled(List.of());
-        add(
+    private static List<CheckFinding> checkNodes(ClusterClient cluster, CheckInput input) {
+        List<CheckFinding> findings = new ArrayList<>();
+        ClusterSnapshot snapshot = cluster.settledSnapshot(List.of());
+        addIfAny(
                 findings,
                 FindingName.OPEN_SLOTS,
-                now.open(),
-                "slots are open: " + SlotTransfer.text(now.open()),
-                "none outside a move",
-                "if no move runs, run the last one again, or clockwise move " + input.options() + " --cancel");
-        add(
+                snapshot.openSlots(),
+                "slots are being migrated: " + SlotTransfer.format(snapshot.openSlots()),
+                "none, except during a move",
+                "if no move is running, rerun the last move or run clockwise move " + input.topologyArguments()
+                        + " --cancel");
+        addIfAny(
                 findings,
                 FindingName.NODES_DISAGREE,
-                now.disagreeing(),
-                "other owners of slots are named by " + Wording.list(now.disagreeing(), 5),
-                "one table at all nodes",
-                "check that the nodes reach each other's cluster bus ports, and see docs/cluster-moves.md");
-        add(
+                snapshot.disagreeing(),
+                "different slot owners are reported by " + Formatting.list(snapshot.disagreeing(), 5),
+                "the same slot table on all nodes",
+                "check that the nodes can reach each other's cluster bus ports; see docs/cluster-moves.md");
+        addIfAny(
                 findings,
                 FindingName.UNCOVERED_SLOTS,
-                now.uncovered(),
-                "no node that answers owns the slots " + SlotTransfer.text(now.uncovered()),
+                snapshot.uncovered(),
+                "no reachable node owns slots " + SlotTransfer.format(snapshot.uncovered()),
                 "an owner for each slot",
                 "start the owner or wait for its failover; if its keys are lost, see docs/cluster-moves.md");
-        List<String> single = now.owners().stream()
-                .filter(owner -> now.replicasOf(owner).isEmpty())
+        List<String> withoutReplica = snapshot.owners().stream()
+                .filter(owner -> snapshot.replicasOf(owner).isEmpty())
                 .toList();
-        add(
+        addIfAny(
                 findings,
                 FindingName.NO_REPLICA,
-                single,
-                "no replica can take over from " + Wording.list(single, 5),
+                withoutReplica,
+                "no replica can take over from " + Formatting.list(withoutReplica, 5),
                 "a replica for each primary with slots",
                 "add one with redis-cli --cluster add-node NEW PRIMARY --cluster-slave");
-        List<String> strict =
-                now.owners().stream().filter(cluster::requiresFullCoverage).toList();
-        add(
+        List<String> requiringFullCoverage =
+                snapshot.owners().stream().filter(cluster::requiresFullCoverage).toList();
+        addIfAny(
                 findings,
                 FindingName.FULL_COVERAGE,
-                strict,
-                "cluster-require-full-coverage is yes at " + Wording.list(strict, 5)
-                        + ": one lost primary stops all slots",
+                requiringFullCoverage,
+                "cluster-require-full-coverage is yes on " + Formatting.list(requiringFullCoverage, 5)
+                        + ": losing one primary makes all slots unavailable",
                 "no",
-                "set cluster-require-full-coverage no at all nodes; accept it if a part of the keys is of no use");
+                "set cluster-require-full-coverage no on all nodes; accept this finding if your"
+                        + " application needs all keys to work");
         return findings;
     }
 
-    private static Finding withRemedy(Finding finding, String remedy) {
-        return new Finding(finding.name(), finding.found(), finding.figure(), finding.limit(), remedy);
+    private static CheckFinding withRemedy(CheckFinding finding, String remedy) {
+        return new CheckFinding(finding.name(), finding.description(), finding.value(), finding.limit(), remedy);
     }
 
-    private static void add(
-            List<Finding> findings, FindingName name, List<?> cases, String found, String limit, String remedy) {
-        if (!cases.isEmpty()) {
-            findings.add(new Finding(name, found, cases.size(), limit, remedy));
+    private static void addIfAny(
+            List<CheckFinding> findings,
+            FindingName name,
+            List<?> affected,
+            String description,
+            String limit,
+            String remedy) {
+        if (!affected.isEmpty()) {
+            findings.add(new CheckFinding(name, description, affected.size(), limit, remedy));
         }
     }
 }

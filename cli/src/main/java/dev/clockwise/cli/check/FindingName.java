@@ -6,42 +6,42 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The names of all findings. Scripts and {@code --accept} use them, so do not rename one. A test compares names,
- * meanings and order with the table in {@code docs/checklist.md}.
+ * The types of finding that {@code clockwise check} reports. Scripts and {@code --accept} depend on these names, so
+ * they must not change. A test compares names, meanings and order with the table in {@code docs/checklist.md}.
  */
 public enum FindingName {
-    TOO_FEW_POINTS("a ring has too few points for the wanted balance"),
-    UNEVEN_SHARES("the shares of another placement are more uneven than wanted"),
-    NARROW_HASH("the hash has so few values that points collide or shares are coarse"),
-    MODULO("a change of the nodes moves nearly all keys"),
-    ONE_COPY("each key is on one node only"),
-    ONE_ZONE("all copies of a key may lie in one zone, or no zones are named"),
-    COPIES_OVER_NODES("more copies are asked for than there are active nodes"),
-    COPIES_OVER_ZONES("more copies are asked for than there are zones"),
-    NOT_IN_SYNC("nodes of a replicated topology are out of sync, or are being refilled"),
-    REPLICATION_MISFIT("a replicated topology was changed without a move, so routers refuse it"),
-    EQUAL_WEIGHTS("the weights are equal, but the machines are not (--size)"),
-    WEIGHTS_UNLIKE_SIZES("the weights do not follow the sizes of the machines (--size)"),
-    VANISHING_WEIGHT("a weight asks for less than a point or slot, or its node gets nothing"),
-    IDS_LIKE_ADDRESSES("ids look like addresses, so that a new address moves keys"),
-    ADDRESSES_NOT_HASHED("a dialect hashes the ids, but its clients may hash the addresses"),
-    IDS_LIKE_POSITIONS("ids are places in a list, so that dropping one shifts the others"),
-    SIMILAR_IDS("ids differ only in case or blanks"),
-    SIMILAR_ZONES("zones differ only in case or blanks, so that one zone counts as two"),
-    BLANKS_IN_IDS("an id has a blank at its start or end, or a blank other than a space"),
-    NO_HEADROOM("another node cannot take the load when one fails"),
-    RING_MEMORY("the placement takes much memory, or nearly all points that are allowed"),
-    COLLIDING_POINTS("points lie at the same position, so that all but one own nothing"),
+    TOO_FEW_POINTS("the ring has too few points (virtual nodes) to meet --balance"),
+    UNEVEN_SHARES("the node shares are more uneven than --balance allows, and adding points is not an option"),
+    NARROW_HASH("the hash range is so small that points collide or shares are imprecise"),
+    MODULO("adding or removing a node moves nearly all keys"),
+    ONE_COPY("each key is stored on only one node"),
+    ONE_ZONE("all nodes are in one zone, or a replicated topology has no zones"),
+    COPIES_OVER_NODES("the replication factor exceeds the number of active nodes"),
+    COPIES_OVER_ZONES("the replication factor exceeds the number of zones"),
+    NOT_IN_SYNC("nodes of a replicated topology are out of sync or resyncing"),
+    REPLICATION_MISFIT("a replicated topology was changed without a move, so routers reject it"),
+    EQUAL_WEIGHTS("the nodes have equal weights but different capacities (--size)"),
+    WEIGHTS_UNLIKE_SIZES("the weights are not proportional to the node capacities (--size)"),
+    VANISHING_WEIGHT("a weight amounts to less than one point or slot, or its node owns no keys"),
+    IDS_LIKE_ADDRESSES("node ids look like addresses, so changing an address would move keys"),
+    ADDRESSES_NOT_HASHED("the dialect hashes node ids, but the original system's clients may hash addresses"),
+    IDS_LIKE_POSITIONS("node ids are list indexes, so removing a node would renumber the others"),
+    SIMILAR_IDS("node ids differ only in case or whitespace"),
+    SIMILAR_ZONES("zone names differ only in case or whitespace, so one zone counts as two"),
+    BLANKS_IN_IDS("a node id has leading or trailing whitespace, or whitespace other than a space"),
+    NO_HEADROOM("the failure of one node would overload another"),
+    RING_MEMORY("the placement uses a lot of memory or is close to the maximum number of points"),
+    COLLIDING_POINTS("several points share a ring position, so only one of them owns keys"),
     NO_HOT_KEY_STRATEGY("hot keys were not measured (--keys)"),
-    HOT_KEY("one key, or the keys of one hash tag, are a large part of what their node should get (--keys)"),
-    SKEWED_KEYS("the shares are even, but the accesses are not (--keys)"),
-    NO_LOAD_CHECK("no load was measured since the last change (--load)"),
-    UNEVEN_LOAD("the measured load is more uneven than wanted (--load)"),
-    OPEN_SLOTS("a cluster has slots that are half moved"),
-    NODES_DISAGREE("nodes of a cluster name different owners of a slot"),
-    UNCOVERED_SLOTS("slots of a cluster have no owner that answers"),
-    NO_REPLICA("a primary of a cluster has no replica"),
-    FULL_COVERAGE("a cluster stops all slots when one has no owner");
+    HOT_KEY("a single key or hash tag accounts for a large part of its node's target load (--keys)"),
+    SKEWED_KEYS("keys are distributed evenly, but accesses are not (--keys)"),
+    NO_LOAD_CHECK("node load was not measured (--load)"),
+    UNEVEN_LOAD("the measured load is more uneven than --balance allows (--load)"),
+    OPEN_SLOTS("Redis Cluster slots are in the migrating or importing state"),
+    NODES_DISAGREE("Redis Cluster nodes disagree on the owner of a slot"),
+    UNCOVERED_SLOTS("Redis Cluster slots have no reachable owner"),
+    NO_REPLICA("a Redis Cluster primary has no replica"),
+    FULL_COVERAGE("cluster-require-full-coverage is on, so one uncovered slot makes the whole cluster unavailable");
 
     private final String meaning;
 
@@ -49,24 +49,24 @@ public enum FindingName {
         this.meaning = meaning;
     }
 
-    /** What it means, in half a sentence. */
+    /** Returns a short description of this finding. */
     public String meaning() {
         return meaning;
     }
 
-    /** The finding of that name, if there is one. */
+    /** Returns the finding with the given external name, if any. */
     static Optional<FindingName> parse(String name) {
         return Arrays.stream(values())
-                .filter(each -> each.toString().equals(name))
+                .filter(finding -> finding.toString().equals(name))
                 .findFirst();
     }
 
-    /** All names. */
+    /** Returns the external names of all findings. */
     public static List<String> names() {
         return Arrays.stream(values()).map(FindingName::toString).toList();
     }
 
-    /** The name: lower case with dashes, such as {@code too-few-points}. */
+    /** Returns the external name, such as {@code too-few-points}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

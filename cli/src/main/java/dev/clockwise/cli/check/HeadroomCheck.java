@@ -3,66 +3,70 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.cli.compare.Loss;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.cli.compare.NodeFailure;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Can the other nodes take the load when one fails? This assumes that load follows share. */
+/**
+ * Checks that the remaining nodes can absorb the load if one node fails. Assumes that a node's load is proportional to
+ * its share of keys.
+ */
 final class HeadroomCheck implements Check {
 
     private static final Share ONE = Share.of(1, 1);
 
     @Override
-    public List<Finding> findings(CheckInput input) {
+    public List<CheckFinding> findings(CheckInput input) {
         List<Node> active = input.active().stream().map(Balance.NodeShare::node).toList();
         if (active.isEmpty()) {
             return List.of();
         }
         if (active.size() == 1) {
-            return List.of(new Finding(
+            return List.of(new CheckFinding(
                     FindingName.NO_HEADROOM,
-                    "node " + active.get(0).quotedId() + " is the only active node: when it fails, none is left",
+                    "node " + active.get(0).quotedId()
+                            + " is the only active node: no other node can take over if it fails",
                     null,
                     "a node that can take the load",
                     "add nodes"));
         }
-        List<Loss> losses = Loss.each(input.placement(), input.targets());
-        Loss worst = Collections.max(losses, Comparator.comparing(Loss::load));
-        Share full = used(input).times(worst.load());
-        if (full.compareTo(ONE) <= 0) {
+        List<NodeFailure> losses = NodeFailure.simulateAll(input.placement(), input.targetShares());
+        NodeFailure worst = Collections.max(losses, Comparator.comparing(NodeFailure::load));
+        Share peakUtilization = utilization(input).times(worst.load());
+        if (peakUtilization.compareTo(ONE) <= 0) {
             return List.of();
         }
-        return List.of(new Finding(
+        return List.of(new CheckFinding(
                 FindingName.NO_HEADROOM,
-                "when " + worst.lost().quotedId() + " fails, node "
-                        + worst.fullest().quotedId() + " is "
-                        + Wording.percent(full) + " full (" + input.balance().method() + "); "
-                        + Wording.count(losses.size()) + " of " + Wording.count(active.size()) + " losses were tried",
-                full.toDouble(),
-                "100 %, with nodes " + input.utilization().toPlainString() + " % full now (--utilization)",
+                "if " + worst.lost().quotedId() + " fails, node "
+                        + worst.fullest().quotedId() + " reaches " + Formatting.percent(peakUtilization)
+                        + " utilization (" + input.balance().method() + "); " + Formatting.count(losses.size()) + " of "
+                        + Formatting.count(active.size()) + " node failures were simulated",
+                peakUtilization.toDouble(),
+                "100 %, given a current utilization of " + input.utilization().toPlainString() + " % (--utilization)",
                 remedy(input, active, worst)));
     }
 
-    private static Share used(CheckInput input) {
-        return CheckInput.share(input.utilization().movePointLeft(2));
+    private static Share utilization(CheckInput input) {
+        return CheckInput.toFraction(input.utilization().movePointLeft(2));
     }
 
-    private static String remedy(CheckInput input, List<Node> active, Loss worst) {
-        List<String> ways = new ArrayList<>();
+    private static String remedy(CheckInput input, List<Node> active, NodeFailure worst) {
+        List<String> remedies = new ArrayList<>();
         int percent = (int) Share.of(100, 1).over(worst.load()).toDouble();
         if (percent > 0) {
-            ways.add("run the nodes at most " + percent + " % full");
+            remedies.add("keep utilization at or below " + percent + " %");
         }
         Node largest = Collections.max(active, Comparator.comparing(input::size));
-        boolean alike = active.stream().allMatch(node -> input.size(node).compareTo(input.size(largest)) == 0);
-        ways.add(alike ? "add nodes" : "add nodes as large as " + largest.quotedId());
-        // Even shares help only if the others together can take all load.
-        if (used(input).plus(input.targets().apply(largest)).compareTo(ONE) <= 0) {
-            ways.add("divide the keys more evenly");
+        boolean equalSizes = active.stream().allMatch(node -> input.size(node).compareTo(input.size(largest)) == 0);
+        remedies.add(equalSizes ? "add nodes" : "add nodes as large as " + largest.quotedId());
+        // Better balance helps only if the remaining nodes have enough total capacity.
+        if (utilization(input).plus(input.targetShares().apply(largest)).compareTo(ONE) <= 0) {
+            remedies.add("distribute the keys more evenly");
         }
-        return String.join(", or ", ways);
+        return String.join(", or ", remedies);
     }
 }

@@ -7,7 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,28 +17,29 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Are the ids stable names? An address changes when the machine moves. A place in a list changes with the list. Both
- * are harmless if the document gives the points.
+ * Checks that node ids are stable names rather than addresses or list indexes, which change over time and would then
+ * move keys. Skipped if the topology lists its points explicitly, because ids then do not affect placement.
  */
 final class IdCheck implements Check {
 
     private static final Pattern ADDRESS = Pattern.compile(String.join(
             "|",
             "[A-Za-z][A-Za-z0-9+.-]*://.*", // a URL
-            "\\d{1,3}(\\.\\d{1,3}){3}(:\\d{1,5})?", // IPv4, with a port or without
+            "\\d{1,3}(\\.\\d{1,3}){3}(:\\d{1,5})?", // IPv4 with optional port
             "\\[[0-9A-Fa-f:.]*(%.*)?](:\\d{1,5})?", // IPv6 in brackets
-            "(?=.*::)[0-9A-Fa-f:]{2,39}|([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}", // IPv6, shortened or in full
-            "[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?:\\d{2,5}")); // a host with a port
+            "(?=.*::)[0-9A-Fa-f:]{2,39}|([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}", // IPv6, compressed or full
+            "[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?:\\d{2,5}")); // host:port
 
     private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,8}");
 
     @Override
-    public List<Finding> findings(CheckInput input) {
-        List<Finding> findings = new ArrayList<>();
-        boolean idsPlace = input.topology().rule().spaceOfGivenPoints().isEmpty();
-        if (idsPlace && input.active().size() > 1) {
-            addAddresses(findings, input);
-            addPositions(findings, input);
+    public List<CheckFinding> findings(CheckInput input) {
+        List<CheckFinding> findings = new ArrayList<>();
+        boolean idsAffectPlacement =
+                input.topology().rule().spaceOfGivenPoints().isEmpty();
+        if (idsAffectPlacement && input.active().size() > 1) {
+            checkAddressIds(findings, input);
+            checkIndexIds(findings, input);
         }
         return findings;
     }
@@ -47,9 +48,10 @@ final class IdCheck implements Check {
         return node.id().equals(node.address()) || ADDRESS.matcher(node.id()).matches();
     }
 
-    private static void addAddresses(List<Finding> findings, CheckInput input) {
-        List<Balance.NodeShare> addresses =
-                input.active().stream().filter(each -> isAddress(each.node())).toList();
+    private static void checkAddressIds(List<CheckFinding> findings, CheckInput input) {
+        List<Balance.NodeShare> addresses = input.active().stream()
+                .filter(nodeShare -> isAddress(nodeShare.node()))
+                .toList();
         if (addresses.isEmpty()) {
             return;
         }
@@ -58,37 +60,38 @@ final class IdCheck implements Check {
                 .orElseThrow()
                 .node();
         Topology topology = input.topology();
-        String next = Trial.unusedId(topology, node.id());
-        Topology renamed = topology.withEpoch(0).minus(node.id()).plus(Trial.renamed(node, next));
-        Movement movement = Trial.between(input.placement(), Placement.of(renamed));
-        Share moved = movedBut(movement, node.id(), next);
+        String newId = ChangeSimulator.unusedId(topology, node.id());
+        Topology renamed = topology.withEpoch(0).minus(node.id()).plus(ChangeSimulator.renamed(node, newId));
+        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(renamed));
+        Share moved = movedByRename(movement, node.id(), newId);
         if (!moved.isZero()) {
-            findings.add(new Finding(
+            findings.add(new CheckFinding(
                     FindingName.IDS_LIKE_ADDRESSES,
-                    Wording.plural(addresses.size(), "id") + (addresses.size() == 1 ? " looks" : " look")
-                            + " like an address: if " + node.quotedId() + " gets a new one, " + Wording.percent(moved)
-                            + " of keys move (" + movement.method() + ")",
+                    Formatting.plural(addresses.size(), "id") + (addresses.size() == 1 ? " looks" : " look")
+                            + " like an address: if the address of " + node.quotedId() + " changes, "
+                            + Formatting.percent(moved) + " of keys move (" + movement.method() + ")",
                     moved.toDouble(),
-                    "0 %: a new address moves no key where ids are names",
+                    "0 %: with names as ids, an address change moves no keys",
                     input.topology().rule().attributes().contains("server")
-                            ? "use names such as cache-1, and set server to what is hashed now, which keeps all owners"
-                            : "never change these ids: put a new address under address; name new nodes like cache-1"));
+                            ? "use names such as cache-1 as ids, and set server to the currently hashed"
+                                    + " string so that no keys move"
+                            : "never change these ids: put a new address in the address field, and give"
+                                    + " new nodes names such as cache-1"));
         }
     }
 
-    /**
-     * What moves besides the keys that stay on the machine that was called {@code before} and is called {@code after}.
-     */
-    private static Share movedBut(Movement movement, String before, String after) {
+    /** Returns the share of keys that change machines when a node is renamed from {@code oldId} to {@code newId}. */
+    private static Share movedByRename(Movement movement, String oldId, String newId) {
         Share moved = Share.ZERO;
         for (Flow flow : movement.flows()) {
-            boolean same = flow.from().id().equals(before) && flow.to().id().equals(after);
-            moved = same ? moved : moved.plus(flow.share());
+            boolean sameMachine =
+                    flow.from().id().equals(oldId) && flow.to().id().equals(newId);
+            moved = sameMachine ? moved : moved.plus(flow.share());
         }
         return moved;
     }
 
-    private static void addPositions(List<Finding> findings, CheckInput input) {
+    private static void checkIndexIds(List<CheckFinding> findings, CheckInput input) {
         Topology topology = input.topology();
         List<Node> nodes = topology.nodes();
         if (!nodes.stream().allMatch(node -> NUMBER.matcher(node.id()).matches())) {
@@ -102,41 +105,47 @@ final class IdCheck implements Check {
         if (first > 1 || last - first != ordered.size() - 1) {
             return;
         }
-        Movement movement = Trial.between(input.placement(), Placement.of(shifted(topology, ordered)));
+        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(shifted(topology, ordered)));
         Share moved = movedByShift(movement, ordered);
-        BigDecimal weights = nodes.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-        findings.add(new Finding(
+        BigDecimal totalWeight = nodes.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        findings.add(new CheckFinding(
                 FindingName.IDS_LIKE_POSITIONS,
-                "ids only count from " + first + " to " + last + ": if node \"" + first
-                        + "\" leaves and the others are renumbered, " + Wording.percent(moved)
-                        + " of keys move (" + movement.method() + ")",
+                "the ids are the numbers " + first + " to " + last + ": if node \"" + first
+                        + "\" leaves and the others are renumbered, " + Formatting.percent(moved) + " of keys move ("
+                        + movement.method() + ")",
                 moved.toDouble(),
-                Wording.percent(CheckInput.share(ordered.get(0).weight()).over(CheckInput.share(weights)))
-                        + ", what the leaver had",
-                "give each machine a name that it keeps, such as cache-" + first
-                        + ", and never give a name to another machine; this moves keys once"));
+                Formatting.percent(
+                                CheckInput.toFraction(ordered.get(0).weight()).over(CheckInput.toFraction(totalWeight)))
+                        + ", the share of the removed node",
+                "give each machine a permanent name, such as cache-" + first
+                        + ", and never reuse a name; renaming moves keys once"));
     }
 
-    /** The topology once the first node has left, and each other has the id of the one before it. */
+    /** Returns the topology after removing the first node and giving every other node its predecessor's id. */
     private static Topology shifted(Topology topology, List<Node> ordered) {
         List<Node> shifted = new ArrayList<>();
         for (int i = 1; i < ordered.size(); i++) {
-            shifted.add(Trial.renamed(ordered.get(i), ordered.get(i - 1).id()));
+            shifted.add(
+                    ChangeSimulator.renamed(ordered.get(i), ordered.get(i - 1).id()));
         }
         return Topology.of(topology.rule(), shifted).withReplicas(topology.replicas());
     }
 
-    /** All but what flows from each id to the one before it: both ids are the same machine. */
+    /**
+     * Returns the share of keys that change machines after renumbering. A flow from an id to its predecessor stays on
+     * the same machine.
+     */
     private static Share movedByShift(Movement movement, List<Node> ordered) {
-        Map<String, String> before = new HashMap<>();
+        Map<String, String> previousIds = new HashMap<>();
         for (int i = 1; i < ordered.size(); i++) {
-            before.put(ordered.get(i).id(), ordered.get(i - 1).id());
+            previousIds.put(ordered.get(i).id(), ordered.get(i - 1).id());
         }
-        Share stays = Share.ZERO;
+        Share unmoved = Share.ZERO;
         for (Flow flow : movement.flows()) {
-            boolean same = flow.to().id().equals(before.get(flow.from().id()));
-            stays = same ? stays.plus(flow.share()) : stays;
+            boolean sameMachine =
+                    flow.to().id().equals(previousIds.get(flow.from().id()));
+            unmoved = sameMachine ? unmoved.plus(flow.share()) : unmoved;
         }
-        return Share.of(1, 1).minusOrZero(stays);
+        return Share.of(1, 1).minusOrZero(unmoved);
     }
 }

@@ -8,7 +8,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.planner.Planner;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -22,67 +22,73 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measured load, and weights that would make it even. A new weight is the old one divided by load over target.
+ * The measured node load and the weights that would balance it. Each proposed weight is {@code weight * target / load}.
  *
- * @param nodes every active node, in the order of ids
- * @param proposal what the new weights move; null if none are proposed
- * @param whyNone why no weights are proposed; empty if some are
+ * @param nodes the active nodes, sorted by id
+ * @param proposal the effect of the new weights, or null if none are proposed
+ * @param noProposalReason why no weights are proposed; empty if there is a proposal
  */
-record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String whyNone) {
+record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noProposalReason) {
 
-    /** The most that one step multiplies or divides a weight by. */
-    static final BigDecimal MOST_FACTOR = BigDecimal.valueOf(4);
+    /** The largest factor by which one step may raise or lower a weight. */
+    static final BigDecimal MAX_WEIGHT_FACTOR = BigDecimal.valueOf(4);
 
-    /** Measured load is not more precise than this. */
-    private static final MathContext DIGITS = new MathContext(3);
+    /** Three significant digits, because load measurements are no more precise than that. */
+    private static final MathContext WEIGHT_PRECISION = new MathContext(3);
 
-    /** A node with its part of the load, the part that it should take, and its proposed weight. */
+    /** A node with its actual and target fractions of the load, and its proposed weight. */
     record NodeLoad(Node node, Share load, Share target, BigDecimal weight) {
 
         double ratio() {
             return load.over(target).toDouble();
         }
 
-        private NodeLoad corrected() {
+        private NodeLoad withCorrectedWeight() {
             int decimals = Node.MAX_WEIGHT_DECIMALS;
-            BigDecimal next = weight.divide(BigDecimal.valueOf(ratio()), DIGITS)
+            BigDecimal newWeight = weight.divide(BigDecimal.valueOf(ratio()), WEIGHT_PRECISION)
                     .setScale(decimals, RoundingMode.HALF_UP)
-                    .max(weight.divide(MOST_FACTOR, decimals, RoundingMode.UP))
-                    .min(weight.multiply(MOST_FACTOR))
+                    .max(weight.divide(MAX_WEIGHT_FACTOR, decimals, RoundingMode.UP))
+                    .min(weight.multiply(MAX_WEIGHT_FACTOR))
                     .min(Node.MAX_WEIGHT);
-            return new NodeLoad(node, load, target, node.withWeight(next).weight());
+            return new NodeLoad(node, load, target, node.withWeight(newWeight).weight());
         }
     }
 
-    /** What the new weights move, the command that plans them, and the {@code --size} option for the next check. */
+    /**
+     * The share of keys that the new weights move, the {@code plan} command that previews them, and the {@code --size}
+     * option for the next check.
+     */
     record Proposal(Share moved, Method method, String command, String sizeOption) {}
 
     static LoadReport of(CheckInput input, Map<String, BigDecimal> measured) {
-        Share all = CheckInput.share(measured.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add));
-        Function<Node, Share> target = input.targets();
-        List<NodeLoad> now = new ArrayList<>();
-        for (Balance.NodeShare each : input.active()) {
-            Node node = each.node();
-            BigDecimal load = Objects.requireNonNull(measured.get(node.id()), "no load of node " + node.quotedId());
-            now.add(new NodeLoad(node, CheckInput.share(load).over(all), target.apply(node), node.weight()));
+        Share totalLoad = CheckInput.toFraction(measured.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add));
+        Function<Node, Share> target = input.targetShares();
+        List<NodeLoad> current = new ArrayList<>();
+        for (Balance.NodeShare entry : input.active()) {
+            Node node = entry.node();
+            BigDecimal load =
+                    Objects.requireNonNull(measured.get(node.id()), "missing load for node " + node.quotedId());
+            current.add(
+                    new NodeLoad(node, CheckInput.toFraction(load).over(totalLoad), target.apply(node), node.weight()));
         }
-        if (now.stream().allMatch(each -> each.ratio() >= 0.95 && each.ratio() <= 1.05)) {
-            return new LoadReport(now, null, "each node is within 5 % of what it should take");
+        if (current.stream().allMatch(entry -> entry.ratio() >= 0.95 && entry.ratio() <= 1.05)) {
+            return new LoadReport(current, null, "each node is within 5 % of its target load");
         }
         if (!input.hasWeights()) {
-            return new LoadReport(now, null, "in this placement weights move nothing");
+            return new LoadReport(current, null, "this placement ignores weights");
         }
-        List<NodeLoad> next = now.stream().map(NodeLoad::corrected).toList();
-        if (next.equals(now)) {
-            return new LoadReport(now, null, "the weights are at their limits");
+        List<NodeLoad> corrected =
+                current.stream().map(NodeLoad::withCorrectedWeight).toList();
+        if (corrected.equals(current)) {
+            return new LoadReport(current, null, "the weights are at their limits");
         }
         try {
-            Proposal proposal = propose(input, next);
+            Proposal proposal = propose(input, corrected);
             return proposal.moved().isZero()
-                    ? new LoadReport(now, null, "the new weights would move no key")
-                    : new LoadReport(next, proposal, "");
+                    ? new LoadReport(current, null, "the new weights would not move any keys")
+                    : new LoadReport(corrected, proposal, "");
         } catch (IllegalArgumentException e) {
-            return new LoadReport(now, null, "this placement cannot take the weights that the load asks for");
+            return new LoadReport(current, null, "this placement does not support the required weights");
         }
     }
 
@@ -90,26 +96,28 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String whyN
         Topology before = input.topology();
         List<Node> nodes = new ArrayList<>(before.nodes());
         nodes.removeIf(Node::isActive);
-        StringBuilder command = new StringBuilder("clockwise plan " + input.options());
+        StringBuilder command = new StringBuilder("clockwise plan " + input.topologyArguments());
         List<String> sizes = new ArrayList<>();
-        for (NodeLoad each : loads) {
-            Node node = each.node();
-            nodes.add(node.withWeight(each.weight()));
+        for (NodeLoad entry : loads) {
+            Node node = entry.node();
+            nodes.add(node.withWeight(entry.weight()));
             sizes.add(node.id() + "=" + input.size(node).toPlainString());
-            if (each.weight().compareTo(node.weight()) != 0) {
+            if (entry.weight().compareTo(node.weight()) != 0) {
                 command.append(" --weight ")
-                        .append(Wording.shell(node.id() + "=" + each.weight().toPlainString()));
+                        .append(Formatting.shellQuote(
+                                node.id() + "=" + entry.weight().toPlainString()));
             }
         }
-        Topology wanted = Topology.of(before.rule(), nodes).withReplicas(before.replicas());
-        Topology after =
-                Planner.of(before.rule()).map(each -> each.plan(before, wanted)).orElse(wanted);
-        Movement movement = Trial.between(input.placement(), Placement.of(after));
-        String sizeOption = "--size " + Wording.shell(String.join(",", sizes));
+        Topology reweighted = Topology.of(before.rule(), nodes).withReplicas(before.replicas());
+        Topology after = Planner.of(before.rule())
+                .map(entry -> entry.plan(before, reweighted))
+                .orElse(reweighted);
+        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(after));
+        String sizeOption = "--size " + Formatting.shellQuote(String.join(",", sizes));
         return new Proposal(movement.moved(), movement.method(), command.toString(), sizeOption);
     }
 
-    /** The node that is furthest above its target. */
+    /** Returns the node with the highest ratio of load to target. */
     NodeLoad fullest() {
         return Collections.max(nodes, Comparator.comparingDouble(NodeLoad::ratio));
     }

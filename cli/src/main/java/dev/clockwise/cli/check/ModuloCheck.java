@@ -9,36 +9,37 @@ import dev.clockwise.dialect.ListFill;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.TableRule;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 
-/** Modulo: what a change of the set of nodes would move. */
+/** Detects modulo-style placements and reports how many keys would move if a node were added. */
 final class ModuloCheck implements Check {
 
     @Override
-    public List<Finding> findings(CheckInput input) {
+    public List<CheckFinding> findings(CheckInput input) {
         Topology topology = input.topology();
-        PlacementRule form = topology.rule().resolve(topology);
-        boolean isList =
-                form instanceof ModuloRule || (form instanceof TableRule table && table.fill() instanceof ListFill);
-        if (!isList || input.active().isEmpty()) {
+        PlacementRule resolvedRule = topology.rule().resolve(topology);
+        boolean isModuloLike = resolvedRule instanceof ModuloRule
+                || (resolvedRule instanceof TableRule table && table.fill() instanceof ListFill);
+        if (!isModuloLike || input.active().isEmpty()) {
             return List.of();
         }
-        // Last in the list, for rules that ask for a place in it; others ignore it.
-        Node joiner = Node.of(Trial.unusedId(topology, "joiner"))
+        // Table rules need a list position, so put the new node last.
+        Node joiner = Node.of(ChangeSimulator.unusedId(topology, "joiner"))
                 .withWeight(input.active().get(0).node().weight())
                 .withAttribute(
                         Listing.ORDER,
-                        form instanceof TableRule
+                        resolvedRule instanceof TableRule
                                 ? Integer.toString(topology.nodes().size())
                                 : null);
         Topology grown = topology.withEpoch(0).plus(joiner);
-        Movement join = Trial.between(input.placement(), Placement.of(grown));
-        return List.of(new Finding(
+        Movement join = ChangeSimulator.movement(input.placement(), Placement.of(grown));
+        return List.of(new CheckFinding(
                 FindingName.MODULO,
-                "a join would move " + Wording.percent(join.moved()) + " of keys (" + join.method() + ")",
+                "adding a node would move " + Formatting.percent(join.moved()) + " of keys (" + join.method() + ")",
                 join.moved().toDouble(),
-                Wording.percent(join.ideal()) + ", what the joiner gets",
-                "accept it if the nodes never change, or choose a placement with " + input.compareCommand()));
+                Formatting.percent(join.ideal()) + ", the share of the new node",
+                "accept this finding if the nodes never change, or choose another placement with "
+                        + input.compareCommand()));
     }
 }

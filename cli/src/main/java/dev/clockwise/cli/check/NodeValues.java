@@ -4,28 +4,28 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A positive number for each of some nodes, as options give them: {@code ID=VALUE,…}. */
+/** Parses options of the form {@code ID=VALUE,…} that assign a positive number to nodes. */
 final class NodeValues {
 
-    /** More digits are no measurement, and 1e999999999 would not fit in memory. */
-    private static final int MOST_DIGITS = 30;
+    /** Guards against values such as 1e999999999, which would exhaust memory when expanded. */
+    private static final int MAX_DIGITS = 30;
 
     private NodeValues() {}
 
-    /** The numbers by id, in the order given; each id must be an active node's, once. */
+    /** Returns the values by node id, in the order given. Each id must refer to an active node and appear only once. */
     static Map<String, BigDecimal> parse(String option, List<String> lists, Topology topology) {
         Map<String, BigDecimal> values = new LinkedHashMap<>();
-        for (NodeLists.Setting each : NodeLists.settings(option, "ID=VALUE,…", lists, topology)) {
-            String id = requireActive(option, each.id(), topology).id();
-            if (values.put(id, value(option, id, each.value())) != null) {
-                throw new Fault(option + " names node \"" + id + "\" twice: name it once");
+        for (NodeLists.Setting setting : NodeLists.parseSettings(option, "ID=VALUE,…", lists, topology)) {
+            String id = requireActive(option, setting.id(), topology).id();
+            if (values.put(id, parseValue(option, id, setting.value())) != null) {
+                throw new CliException(option + " lists node \"" + id + "\" twice");
             }
         }
         return values;
@@ -34,36 +34,36 @@ final class NodeValues {
     private static Node requireActive(String option, String id, Topology topology) {
         Node node = TopologyOptions.requireNode(topology, option, id);
         if (!node.isActive()) {
-            throw new Fault(option + " names node \"" + id + "\", which is drained (weight 0): leave it out");
+            throw new CliException(option + " lists node \"" + id + "\", which is drained (weight 0): omit it");
         }
         return node;
     }
 
-    private static BigDecimal value(String option, String id, String text) {
-        String what = option + " of node \"" + id + "\" must be a number above 0";
+    private static BigDecimal parseValue(String option, String id, String text) {
+        String requirement = option + " of node \"" + id + "\" must be a number above 0";
         BigDecimal value;
         try {
             value = new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw new Fault(what + " (was \"" + text + "\")", e);
+            throw new CliException(requirement + " (was \"" + text + "\")", e);
         }
-        boolean sane = Math.abs((long) value.precision() - value.scale()) <= MOST_DIGITS
-                && Math.abs((long) value.scale()) <= MOST_DIGITS;
-        if (value.signum() <= 0 || !sane) {
-            throw new Fault(what + ", of at most " + MOST_DIGITS + " digits (was " + text + ")");
+        boolean withinLimits = Math.abs((long) value.precision() - value.scale()) <= MAX_DIGITS
+                && Math.abs((long) value.scale()) <= MAX_DIGITS;
+        if (value.signum() <= 0 || !withinLimits) {
+            throw new CliException(requirement + " with at most " + MAX_DIGITS + " digits (was " + text + ")");
         }
         return value;
     }
 
-    /** Refuses values that leave an active node out. */
+    /** Verifies that every active node has a value. */
     static void requireAll(String option, Map<String, BigDecimal> values, Topology topology) {
         List<String> missing = topology.nodes().stream()
                 .filter(node -> node.isActive() && !values.containsKey(node.id()))
                 .map(Node::quotedId)
                 .toList();
         if (!missing.isEmpty()) {
-            throw new Fault(option + " must name every active node (was without " + Wording.list(missing, 3)
-                    + "): a load says nothing without the others");
+            throw new CliException(option + " must list every active node (missing " + Formatting.list(missing, 3)
+                    + "), because loads are compared with each other");
         }
     }
 }

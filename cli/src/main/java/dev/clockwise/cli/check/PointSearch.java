@@ -10,59 +10,63 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /**
- * Finds how many points a ring needs. It doubles the points until the ring is even enough, then halves the interval.
- * More points are not always more even, so a smaller number may do as well.
+ * The result of searching for the number of points (virtual nodes) that makes a ring balanced enough. The search
+ * doubles the points until the target is met and then bisects. Balance does not improve monotonically, so the result
+ * may not be the minimum.
  *
- * @param points a number that does, or the largest that was tried if none did
- * @param maxOverMean the balance of that ring
+ * @param points a number of points that meets the target, or the largest number tried if none does
+ * @param maxOverMean the balance with that number of points
  */
 record PointSearch(int points, Share maxOverMean) {
 
-    /** The largest ring that is tried. */
-    private static final int MOST_POINTS = RingRule.DEFAULT_MAX_POINTS;
+    /** The total number of points in the largest ring to try. */
+    private static final int MAX_POINTS = RingRule.DEFAULT_MAX_POINTS;
 
-    /** Halving ends within a sixteenth of the answer. */
-    private static final int CLOSE = 16;
+    /** Bisection stops when the interval is within 1/16 of the result. */
+    private static final int TOLERANCE_DIVISOR = 16;
 
-    /** Searches beyond the points that {@code rule} has now, whose max/mean is {@code now}. */
-    static PointSearch of(Topology topology, RingRule rule, Share now, Share wanted) {
-        int last = (int) Math.max(rule.points(), mostPoints(topology, rule));
+    /** Searches upward from the current point count of {@code rule}, whose max/mean is {@code currentRatio}. */
+    static PointSearch search(Topology topology, RingRule rule, Share currentRatio, Share maxRatio) {
+        int limit = (int) Math.max(rule.points(), maxPointsPerUnit(topology, rule));
         int tooFew = rule.points();
-        PointSearch tried = new PointSearch(tooFew, now);
-        while (tried.points < last && !tried.keeps(wanted)) {
-            tooFew = tried.points;
-            tried = tried(topology, rule, (int) Math.min(2L * tooFew, last));
+        PointSearch best = new PointSearch(tooFew, currentRatio);
+        while (best.points < limit && !best.meets(maxRatio)) {
+            tooFew = best.points;
+            best = evaluate(topology, rule, (int) Math.min(2L * tooFew, limit));
         }
-        while (tried.keeps(wanted) && tried.points - tooFew > Math.max(1, tried.points / CLOSE)) {
-            PointSearch middle = tried(topology, rule, (tooFew + tried.points) >>> 1);
-            if (middle.keeps(wanted)) {
-                tried = middle;
+        while (best.meets(maxRatio) && best.points - tooFew > Math.max(1, best.points / TOLERANCE_DIVISOR)) {
+            PointSearch middle = evaluate(topology, rule, (tooFew + best.points) >>> 1);
+            if (middle.meets(maxRatio)) {
+                best = middle;
             } else {
                 tooFew = middle.points;
             }
         }
-        return tried;
+        return best;
     }
 
-    private static PointSearch tried(Topology topology, RingRule rule, int points) {
+    private static PointSearch evaluate(Topology topology, RingRule rule, int points) {
         return new PointSearch(
                 points, Balance.of(rule.withPoints(points).place(topology)).maxOverMean());
     }
 
-    /** The most points per unit of weight, or per node, that stay within the cap, whatever rounding adds. */
-    private static long mostPoints(Topology topology, RingRule rule) {
+    /**
+     * Returns the largest number of points per unit of weight (or per node) that keeps the ring within its size limit,
+     * allowing for rounding.
+     */
+    private static long maxPointsPerUnit(Topology topology, RingRule rule) {
         boolean perNode = rule.count().isShare() || rule.count() == WeightCount.FIXED;
         BigDecimal units = topology.nodes().stream()
                 .filter(Node::isActive)
                 .map(node -> perNode ? BigDecimal.ONE : node.weight())
                 .reduce(BigDecimal.ZERO, BigDecimal::add);
-        long cap = (long) Math.min(rule.maxPoints(), MOST_POINTS)
-                - topology.nodes().size();
-        BigDecimal most = BigDecimal.valueOf(Math.max(0, cap)).divide(units, 0, RoundingMode.DOWN);
-        return most.min(BigDecimal.valueOf(MOST_POINTS)).longValueExact();
+        long cap =
+                (long) Math.min(rule.maxPoints(), MAX_POINTS) - topology.nodes().size();
+        BigDecimal perUnit = BigDecimal.valueOf(Math.max(0, cap)).divide(units, 0, RoundingMode.DOWN);
+        return perUnit.min(BigDecimal.valueOf(MAX_POINTS)).longValueExact();
     }
 
-    boolean keeps(Share wanted) {
-        return maxOverMean.compareTo(wanted) <= 0;
+    boolean meets(Share maxRatio) {
+        return maxOverMean.compareTo(maxRatio) <= 0;
     }
 }

@@ -6,71 +6,71 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.placement.RingArcs;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the placement takes in memory, and points that own nothing. */
+/** Checks the placement's memory use, and detects ring points that collide and therefore own no keys. */
 final class PointsCheck implements Check {
 
-    /** Each client holds the placement, and holds two during a change. */
-    private static final long MOST_BYTES = 64L << 20;
+    /** Every client keeps the placement in memory, and keeps two during a change. */
+    private static final long MAX_PLACEMENT_BYTES = 64L << 20;
 
-    /** Beyond this part of the greatest number of points a few joins more are refused. */
-    private static final Share MOST_OF_CAP = Share.of(4, 5);
+    /** Above this fraction of {@code maxPoints}, only a few more nodes can be added. */
+    private static final Share MAX_POINT_USAGE = Share.of(4, 5);
 
-    private static final int NAMED = 3;
+    private static final int MAX_LISTED_NODES = 3;
 
     @Override
-    public List<Finding> findings(CheckInput input) {
-        List<Finding> findings = new ArrayList<>();
-        addMemory(findings, input);
+    public List<CheckFinding> findings(CheckInput input) {
+        List<CheckFinding> findings = new ArrayList<>();
+        checkMemory(findings, input);
         if (input.placement().ownership() instanceof RingArcs arcs && arcs.losers() > 0) {
-            findings.add(colliding(input, arcs));
+            findings.add(collisionFinding(input, arcs));
         }
         return findings;
     }
 
-    private static void addMemory(List<Finding> findings, CheckInput input) {
+    private static void checkMemory(List<CheckFinding> findings, CheckInput input) {
         Footprint footprint = input.placement().footprint();
-        if (footprint.bytes() > MOST_BYTES) {
-            findings.add(new Finding(
+        if (footprint.bytes() > MAX_PLACEMENT_BYTES) {
+            findings.add(new CheckFinding(
                     FindingName.RING_MEMORY,
-                    Wording.count(footprint.bytes()) + " bytes for " + Wording.plural(footprint.points(), "point")
-                            + ", twice that while it changes",
+                    Formatting.count(footprint.bytes()) + " bytes for " + Formatting.plural(footprint.points(), "point")
+                            + ", and twice that during a change",
                     footprint.bytes(),
-                    Wording.count(MOST_BYTES) + " bytes",
-                    "lower the points or all weights, or use slots"));
+                    Formatting.count(MAX_PLACEMENT_BYTES) + " bytes",
+                    "reduce the points or all weights, or use the slots placement"));
         } else if (input.topology().rule() instanceof RingRule ring) {
-            Share part = Share.of(footprint.points(), ring.maxPoints());
-            if (part.compareTo(MOST_OF_CAP) > 0) {
-                findings.add(new Finding(
+            Share usage = Share.of(footprint.points(), ring.maxPoints());
+            if (usage.compareTo(MAX_POINT_USAGE) > 0) {
+                findings.add(new CheckFinding(
                         FindingName.RING_MEMORY,
-                        Wording.plural(footprint.points(), "point") + " of " + Wording.count(ring.maxPoints())
-                                + " allowed: joins will soon be refused",
+                        Formatting.plural(footprint.points(), "point") + " of " + Formatting.count(ring.maxPoints())
+                                + " allowed: adding nodes will soon fail",
                         footprint.points(),
-                        MOST_OF_CAP.toPercent(0) + " of maxPoints",
-                        "lower the points or all weights, or raise maxPoints"));
+                        MAX_POINT_USAGE.toPercent(0) + " of maxPoints",
+                        "reduce the points or all weights, or raise maxPoints"));
             }
         }
     }
 
-    private static Finding colliding(CheckInput input, RingArcs arcs) {
-        Map<String, Integer> lost = new TreeMap<>(Node.ID_ORDER);
+    private static CheckFinding collisionFinding(CheckInput input, RingArcs arcs) {
+        Map<String, Integer> hiddenPointsByNode = new TreeMap<>(Node.ID_ORDER);
         for (int loser = 0; loser < arcs.losers(); loser++) {
-            lost.merge(arcs.loser(loser).quotedId(), 1, Integer::sum);
+            hiddenPointsByNode.merge(arcs.loser(loser).quotedId(), 1, Integer::sum);
         }
-        List<String> named = lost.entrySet().stream()
+        List<String> topNodes = hiddenPointsByNode.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
-                .limit(NAMED)
-                .map(each -> each.getValue() + " of " + each.getKey())
+                .limit(MAX_LISTED_NODES)
+                .map(entry -> entry.getValue() + " of " + entry.getKey())
                 .toList();
-        return new Finding(
+        return new CheckFinding(
                 FindingName.COLLIDING_POINTS,
-                "collisions hide " + Wording.plural(arcs.losers(), "point") + ": " + String.join(", ", named)
-                        + (lost.size() > NAMED ? ", …" : ""),
+                "collisions hide " + Formatting.plural(arcs.losers(), "point") + ": " + String.join(", ", topNodes)
+                        + (hiddenPointsByNode.size() > MAX_LISTED_NODES ? ", …" : ""),
                 arcs.losers(),
                 "0 points",
                 remedy(input));
@@ -79,11 +79,11 @@ final class PointsCheck implements Check {
     private static String remedy(CheckInput input) {
         PlacementRule rule = input.topology().rule();
         if (rule.spaceOfGivenPoints().isPresent()) {
-            return "give each point to one node";
+            return "assign each point to only one node";
         }
         String remedy = rule instanceof RingRule ring && !HashCheck.isWide(ring.pointHash())
-                ? HashCheck.wider(ring.pointHash()) + ", or fewer points"
+                ? HashCheck.widerHashRemedy(ring.pointHash()) + ", or fewer points"
                 : "use labels that no two nodes share, such as {id}-{i}";
-        return HashCheck.unlessDialect(input, remedy) + "; a few collisions are harmless";
+        return HashCheck.remedyUnlessDialect(input, remedy) + "; a few collisions are harmless";
     }
 }

@@ -1,62 +1,66 @@
 package dev.clockwise.cli.check;
 
-import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The replication section of a document. Unlike a {@link Check}, it needs more than the topology. Stateless. */
+/**
+ * Checks the replication section of a topology document. This is not a {@link Check} because it needs the whole
+ * document, not just the topology.
+ */
 final class ReplicationCheck {
 
-    private static final int LISTED = 5;
+    private static final int MAX_LISTED_NODES = 5;
 
     private ReplicationCheck() {}
 
-    static List<Finding> findings(Revision revision, String options) {
-        List<Finding> findings = new ArrayList<>();
+    static List<CheckFinding> findings(Revision revision, String options) {
+        List<CheckFinding> findings = new ArrayList<>();
         revision.replication()
-                .filter(section ->
-                        !section.notInSync().isEmpty() || !section.outages().isEmpty())
-                .ifPresent(section -> findings.add(notInSync(revision, section, options)));
+                .filter(replication -> !replication.notInSync().isEmpty()
+                        || !replication.outages().isEmpty())
+                .ifPresent(replication -> findings.add(notInSync(revision, replication, options)));
         if (!revision.replicationFits()) {
-            findings.add(new Finding(
+            findings.add(new CheckFinding(
                     FindingName.REPLICATION_MISFIT,
-                    SyncState.MISFIT,
+                    ReplicationStatus.MISMATCH_MESSAGE,
                     null,
-                    "only a move changes a replicated topology",
-                    SyncState.MISFIT_REMEDY));
+                    "a replicated topology may only be changed by a move",
+                    ReplicationStatus.MISMATCH_REMEDY));
         }
         return findings;
     }
 
-    private static Finding notInSync(Revision revision, Replication section, String options) {
-        List<String> nodes = section.notInSync().stream()
-                .map(member -> Wording.quoted(member.id()) + " (" + SyncState.of(member) + ")")
+    private static CheckFinding notInSync(Revision revision, Replication replication, String options) {
+        List<String> nodes = replication.notInSync().stream()
+                .map(member -> Formatting.quoted(member.id()) + " (" + ReplicationStatus.describe(member) + ")")
                 .toList();
-        Optional<SyncState.Unavailable> unavailable = SyncState.unavailable(revision);
-        String found = nodes.isEmpty()
-                ? "all nodes have rejoined after a loss"
-                : Wording.plural(nodes.size(), "node is", "nodes are") + " not in sync: " + Wording.list(nodes, LISTED);
-        return new Finding(
+        Optional<ReplicationStatus.Unavailable> unavailable = ReplicationStatus.unavailable(revision);
+        String description = nodes.isEmpty()
+                ? "all nodes have rejoined after an outage"
+                : Formatting.plural(nodes.size(), "node is", "nodes are") + " not in sync: "
+                        + Formatting.list(nodes, MAX_LISTED_NODES);
+        return new CheckFinding(
                 FindingName.NOT_IN_SYNC,
-                found + unavailable.map(keys -> "; " + keys.problem()).orElse(""),
+                description + unavailable.map(keys -> "; " + keys.problem()).orElse(""),
                 nodes.size(),
-                "none; a key needs one of its " + (section.tolerated() + 1) + " nodes in sync",
+                "none; a key needs one of its " + (replication.tolerated() + 1) + " nodes in sync",
                 unavailable
                         .map(keys -> keys.remedy(" " + options))
-                        .orElse("start its server, and routers refill it; if it is gone for good, use clockwise move "
-                                + options + " with --replace or --remove"));
+                        .orElse("start the server so that the routers can resync it; if it is permanently lost,"
+                                + " run clockwise move " + options + " with --replace or --remove"));
     }
 
-    /** What is worth knowing, but is no finding. */
+    /** Returns advice that does not count as a finding. */
     static List<String> hints(Revision revision, String options) {
         int replicas = revision.topology().replicas();
-        boolean redis = revision.topology().nodes().stream()
+        boolean hasRedisNodes = revision.topology().nodes().stream()
                 .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*|embedded"));
-        return replicas > 1 && redis && revision.replication().isEmpty()
+        return replicas > 1 && hasRedisNodes && revision.replication().isEmpty()
                 ? List.of("replicas: " + replicas
                         + " is set, but routers store each key on one node until you run clockwise move " + options
                         + " --replicas " + replicas)

@@ -3,49 +3,53 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
-/** Do the weights follow the sizes of the machines? */
+/** Checks that node weights are proportional to the node capacities given with {@code --size}. */
 final class SizeCheck implements Check {
 
     @Override
-    public List<Finding> findings(CheckInput input) {
+    public List<CheckFinding> findings(CheckInput input) {
         List<Balance.NodeShare> active = input.active();
         if (input.sizes().isEmpty() || active.isEmpty()) {
             return List.of();
         }
-        Function<Node, Share> target = input.targets();
-        Function<Balance.NodeShare, Share> ratio = each -> each.share().over(target.apply(each.node()));
+        Function<Node, Share> target = input.targetShares();
+        Function<Balance.NodeShare, Share> ratio =
+                nodeShare -> nodeShare.share().over(target.apply(nodeShare.node()));
         Balance.NodeShare worst = Collections.max(active, Comparator.comparing(ratio));
-        Share most = ratio.apply(worst);
-        boolean equalWeights =
-                active.stream().map(each -> each.node().weight()).distinct().count() == 1;
-        boolean equalSizes = active.stream()
-                        .map(each -> input.size(each.node()).stripTrailingZeros())
+        Share worstRatio = ratio.apply(worst);
+        boolean equalWeights = active.stream()
+                        .map(nodeShare -> nodeShare.node().weight())
                         .distinct()
                         .count()
                 == 1;
-        boolean found = equalWeights ? !equalSizes : most.compareTo(input.wanted()) > 0;
-        return found ? List.of(finding(input, equalWeights, worst.node(), most)) : List.of();
+        boolean equalSizes = active.stream()
+                        .map(nodeShare -> input.size(nodeShare.node()).stripTrailingZeros())
+                        .distinct()
+                        .count()
+                == 1;
+        boolean isMismatch = equalWeights ? !equalSizes : worstRatio.compareTo(input.maxBalanceRatio()) > 0;
+        return isMismatch ? List.of(finding(input, equalWeights, worst.node(), worstRatio)) : List.of();
     }
 
-    private static Finding finding(CheckInput input, boolean equalWeights, Node worst, Share most) {
-        return new Finding(
+    private static CheckFinding finding(CheckInput input, boolean equalWeights, Node worst, Share worstRatio) {
+        return new CheckFinding(
                 equalWeights ? FindingName.EQUAL_WEIGHTS : FindingName.WEIGHTS_UNLIKE_SIZES,
-                (equalWeights ? "weights are equal, sizes are not: " : "weights do not follow sizes: ") + "node "
-                        + worst.quotedId() + " gets " + Wording.ratio(most)
-                        + " times what its size asks for",
-                most.toDouble(),
+                (equalWeights ? "weights are equal, but sizes differ: " : "weights are not proportional to sizes: ")
+                        + "node " + worst.quotedId() + " gets " + Formatting.ratio(worstRatio)
+                        + " times the share appropriate for its size",
+                worstRatio.toDouble(),
                 equalWeights
                         ? "weights in proportion to sizes"
                         : input.maxBalance().toPlainString() + " times (--balance)",
                 input.hasWeights()
-                        ? "set each node's weight to its size: see what that moves with clockwise plan "
-                                + input.options() + " --weight ID=SIZE"
-                        : "use other points or another placement; weights alone move nothing here");
+                        ? "set each node's weight to its size; preview the change with clockwise plan "
+                                + input.topologyArguments() + " --weight ID=SIZE"
+                        : "reassign the points or use another placement; this placement ignores weights");
     }
 }

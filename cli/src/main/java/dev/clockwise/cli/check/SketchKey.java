@@ -4,49 +4,56 @@ import dev.clockwise.Node;
 import dev.clockwise.hash.HashFunction;
 import java.util.Arrays;
 
-/** A key or prefix in a sketch. It keeps only a hash and the first bytes, so long keys cost no more. Immutable. */
+/**
+ * A key or prefix stored in a frequent-items sketch. Retains only a hash and the leading bytes, so memory use is
+ * bounded for long keys. Immutable.
+ */
 final class SketchKey {
 
-    /** The bytes that are kept to show: longer than most keys, and than all prefixes that are looked at. */
-    static final int MOST_SHOWN = 128;
+    /** Number of leading bytes retained for display. Covers most keys and all analyzed prefixes. */
+    static final int MAX_RETAINED_BYTES = 128;
 
     private final long hash;
     private final int length;
-    private final byte[] start;
+    private final byte[] leadingBytes;
     private final Node node;
 
-    private SketchKey(long hash, int length, byte[] start, Node node) {
+    private SketchKey(long hash, int length, byte[] leadingBytes, Node node) {
         this.hash = hash;
         this.length = length;
-        this.start = start;
+        this.leadingBytes = leadingBytes;
         this.node = node;
     }
 
-    /** The key in a range of bytes, with the node that it is counted for; {@link Node#NONE} for all nodes. */
+    /**
+     * Creates a sketch key from a byte range. {@code node} is the node to count it for, or {@link Node#NONE} to count
+     * across all nodes.
+     */
     static SketchKey of(byte[] bytes, int offset, int length, Node node) {
-        byte[] start = Arrays.copyOfRange(bytes, offset, offset + Math.min(length, MOST_SHOWN));
-        return new SketchKey(HashFunction.XXH3_64.number(bytes, offset, length), length, start, node);
+        byte[] leadingBytes = Arrays.copyOfRange(bytes, offset, offset + Math.min(length, MAX_RETAINED_BYTES));
+        return new SketchKey(HashFunction.XXH3_64.number(bytes, offset, length), length, leadingBytes, node);
     }
 
-    /** This key, counted for a node. */
-    SketchKey at(Node other) {
-        return new SketchKey(hash, length, start, other);
+    SketchKey withNode(Node other) {
+        return new SketchKey(hash, length, leadingBytes, other);
     }
 
     long hash() {
         return hash;
     }
 
-    byte[] start() {
-        return start.clone();
+    byte[] leadingBytes() {
+        return leadingBytes.clone();
     }
 
-    boolean isCut() {
-        return length > start.length;
+    boolean isTruncated() {
+        return length > leadingBytes.length;
     }
 
     boolean isPrefixOf(SketchKey other) {
-        return other.length > length && !isCut() && Arrays.equals(start, 0, length, other.start, 0, length);
+        return other.length > length
+                && !isTruncated()
+                && Arrays.equals(leadingBytes, 0, length, other.leadingBytes, 0, length);
     }
 
     Node node() {

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Node;
-import dev.clockwise.cli.keys.Blanks;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.cli.keys.Whitespace;
+import dev.clockwise.topology.text.Formatting;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,70 +13,76 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Do ids or zones only look alike? They are compared by their bytes, so case and blanks make them different. */
+/**
+ * Detects node ids and zone names that look the same but are not. Names are compared byte by byte, so case and
+ * whitespace matter.
+ */
 final class SpellingCheck implements Check {
 
     @Override
-    public List<Finding> findings(CheckInput input) {
+    public List<CheckFinding> findings(CheckInput input) {
         List<Node> nodes = input.topology().nodes();
-        List<Finding> findings = new ArrayList<>();
-        similar(
+        List<CheckFinding> findings = new ArrayList<>();
+        findSimilar(
                         FindingName.SIMILAR_IDS,
                         "nodes",
                         nodes.stream().map(Node::id),
-                        "if they are one machine, remove one; else give one a clear name; both move keys")
+                        "if they are the same machine, remove one; otherwise rename one; either change moves keys")
                 .ifPresent(findings::add);
-        similar(
+        findSimilar(
                         FindingName.SIMILAR_ZONES,
                         "zones",
                         nodes.stream().map(Node::zone).filter(Objects::nonNull),
-                        "spell each zone one way, or all copies of a key may lie in one real zone")
+                        "spell each zone consistently, or all copies of a key may end up in the same"
+                                + " physical zone")
                 .ifPresent(findings::add);
-        List<Node> blank =
-                nodes.stream().filter(node -> hasHiddenBlank(node.id())).toList();
-        if (!blank.isEmpty()) {
-            findings.add(new Finding(
+        List<Node> withHiddenWhitespace =
+                nodes.stream().filter(node -> hasHiddenWhitespace(node.id())).toList();
+        if (!withHiddenWhitespace.isEmpty()) {
+            findings.add(new CheckFinding(
                     FindingName.BLANKS_IN_IDS,
-                    "a blank that is hard to see is part of " + Wording.plural(blank.size(), "id") + ", such as "
-                            + blank.get(0).quotedId(),
-                    blank.size(),
+                    "hidden whitespace in " + Formatting.plural(withHiddenWhitespace.size(), "id") + ", such as "
+                            + withHiddenWhitespace.get(0).quotedId(),
+                    withHiddenWhitespace.size(),
                     "0: every client spells an id the same way",
                     "keep these ids exactly as they are in every client, or rename the nodes, which moves keys"));
         }
         return findings;
     }
 
-    private static boolean hasHiddenBlank(String id) {
-        return Blanks.isPadded(id) || id.chars().anyMatch(c -> c != ' ' && Blanks.is(c));
+    private static boolean hasHiddenWhitespace(String id) {
+        return Whitespace.isPadded(id) || id.chars().anyMatch(c -> c != ' ' && Whitespace.isWhitespace(c));
     }
 
-    private static Optional<Finding> similar(FindingName finding, String kind, Stream<String> names, String remedy) {
-        Map<String, String> firsts = new HashMap<>();
+    private static Optional<CheckFinding> findSimilar(
+            FindingName finding, String kind, Stream<String> names, String remedy) {
+        Map<String, String> firstByNormalizedName = new HashMap<>();
         List<String> pairs = new ArrayList<>();
         for (String name : names.distinct().toList()) {
-            String first = firsts.putIfAbsent(folded(name), name);
+            String first = firstByNormalizedName.putIfAbsent(normalize(name), name);
             if (first != null) {
-                pairs.add(Wording.quoted(first) + " and " + Wording.quoted(name));
+                pairs.add(Formatting.quoted(first) + " and " + Formatting.quoted(name));
             }
         }
         return pairs.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new CheckFinding(
                         finding,
-                        "these count as different " + kind + ", but differ only in case, blanks or Unicode form: "
-                                + Wording.list(pairs, 3),
+                        "these " + kind
+                                + " are treated as distinct, but differ only in case, whitespace or Unicode form: "
+                                + Formatting.list(pairs, 3),
                         pairs.size(),
                         "0 such pairs",
                         remedy));
     }
 
-    private static String folded(String name) {
-        StringBuilder folded = new StringBuilder();
+    private static String normalize(String name) {
+        StringBuilder normalized = new StringBuilder();
         Normalizer.normalize(name, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
                 .codePoints()
-                .filter(c -> !Blanks.is(c))
-                .forEach(folded::appendCodePoint);
-        return folded.toString();
+                .filter(c -> !Whitespace.isWhitespace(c))
+                .forEach(normalized::appendCodePoint);
+        return normalized.toString();
     }
 }

@@ -13,12 +13,12 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * What the loss of one zone would cost while all other nodes are in sync. The shares are counted on generated keys.
+ * The impact of losing one zone while all other nodes are in sync, estimated from sample keys.
  *
- * @param zone the zone's name
- * @param nodes the number of its active nodes
- * @param unavailable the share of the keys that have all their copies in this zone
- * @param unwritable the share that would lack the default write quorum, including the unavailable keys
+ * @param zone the zone name
+ * @param nodes the number of active nodes in the zone
+ * @param unavailable the share of keys that have all their copies in this zone
+ * @param unwritable the share of keys that would lose the default write quorum, including the unavailable keys
  */
 record ZoneLoss(String zone, int nodes, double unavailable, double unwritable) {
 
@@ -33,21 +33,22 @@ record ZoneLoss(String zone, int nodes, double unavailable, double unwritable) {
         if (zones.isEmpty()) {
             return List.of();
         }
-        Map<List<String>, Integer> lists =
+        Map<List<String>, Integer> keysByPreferenceList =
                 KeyShares.byList(placement, placement.topology().replicas());
         return zones.entrySet().stream()
-                .map(zone -> of(zone.getKey(), zone.getValue(), lists))
+                .map(zone -> of(zone.getKey(), zone.getValue(), keysByPreferenceList))
                 .toList();
     }
 
-    private static ZoneLoss of(String zone, Set<String> lost, Map<List<String>, Integer> lists) {
+    private static ZoneLoss of(String zone, Set<String> lostNodeIds, Map<List<String>, Integer> keysByPreferenceList) {
         ToLongFunction<List<String>> survivors =
-                ids -> ids.stream().filter(id -> !lost.contains(id)).count();
+                ids -> ids.stream().filter(id -> !lostNodeIds.contains(id)).count();
         return new ZoneLoss(
                 zone,
-                lost.size(),
-                KeyShares.count(lists, ids -> survivors.applyAsLong(ids) == 0),
+                lostNodeIds.size(),
+                KeyShares.count(keysByPreferenceList, ids -> survivors.applyAsLong(ids) == 0),
                 KeyShares.count(
-                        lists, ids -> survivors.applyAsLong(ids) < ReplicationOptions.DEFAULT.quorum(ids.size())));
+                        keysByPreferenceList,
+                        ids -> survivors.applyAsLong(ids) < ReplicationOptions.DEFAULT.quorum(ids.size())));
     }
 }

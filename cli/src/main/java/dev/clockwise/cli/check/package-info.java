@@ -1,10 +1,10 @@
 /**
- * {@code clockwise check}: the production checklist. {@code CheckCommand} reads the options into a {@code CheckInput}.
- * Each {@code Check} turns it into findings. {@code CheckText} and {@code CheckJson} print the {@code CheckReport}.
+ * The {@code check} subcommand. {@code CheckCommand} parses the options into a {@code CheckInput}, each {@code Check}
+ * produces findings from it, and {@code CheckText} or {@code CheckJson} renders the {@code CheckReport}.
  *
- * <p>To add a finding: name it in {@code FindingName}, return it from the check of its topic, and add its row to {@code
- * docs/checklist.md}, with the same words and order.
- * For a new topic, copy {@code ModuloCheck} and its test, and list the class in {@code Check.all}.
+ * <p>To add a finding, declare it in {@code FindingName}, return it from the relevant check, and update the table in
+ * {@code docs/checklist.md}. To add a check, use {@code ModuloCheck} and its test as a template and register the class
+ * in {@code Check.all}.
  */
 @NullMarked
 package dev.clockwise.cli.check;

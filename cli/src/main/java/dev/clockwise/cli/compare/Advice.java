@@ -5,7 +5,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,169 +17,199 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which placement to take, and why, by the figures of a comparison.
+ * The placement that {@code compare} recommends. Movement is <em>needless</em> if keys move between nodes that did not
+ * change.
  *
- * @param choice the placement
- * @param reason why, with the figures that decided
- * @param price the share of keys that changing to it moves; null if nothing changes, or if that is not known
+ * @param choice the recommended placement
+ * @param reason the explanation, with the deciding numbers
+ * @param migrationShare the share of keys that switching to it would move; null if it is already in use or the share is
+ *     unknown
  */
-record Advice(Row choice, String reason, @Nullable Share price) {
+record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShare) {
 
     /**
-     * What advice goes by.
+     * The limits that a recommended placement must meet.
      *
-     * @param within the greatest max/mean that will do
-     * @param afterLoss how much greater it may be after the loss of a node
-     * @param fewNodes up to so many nodes, rendezvous is fast enough
-     * @param needless the greatest needless movement, as a part of the ideal movement
+     * @param maxRatio the highest acceptable max/mean
+     * @param failureMargin how much higher max/mean may be after a node fails
+     * @param maxRendezvousNodes the largest number of nodes for which rendezvous hashing is fast enough
+     * @param maxNeedless the highest acceptable needless movement, as a fraction of the ideal movement
      */
-    record Thresholds(double within, double afterLoss, int fewNodes, double needless) {
+    record Thresholds(double maxRatio, double failureMargin, int maxRendezvousNodes, double maxNeedless) {
 
-        /** A tenth above the mean, a tenth more after a loss, 16 nodes, and a tenth of the ideal. */
         static final Thresholds DEFAULT = new Thresholds(1.1, 0.1, 16, 0.1);
 
-        /** These, but for the greatest max/mean. */
-        Thresholds withWithin(double within) {
-            return new Thresholds(within, afterLoss, fewNodes, needless);
+        Thresholds withMaxRatio(double maxRatio) {
+            return new Thresholds(maxRatio, failureMargin, maxRendezvousNodes, maxNeedless);
         }
     }
 
     private static final String RENDEZVOUS = "rendezvous";
 
-    /** Ids of numbered shards. */
+    /** Matches the ids of numbered shards. */
     private static final Pattern SHARD = Pattern.compile("(?:shard|partition|bucket)[-_.]?([0-9]{1,9})");
 
-    /** The first step that some row satisfies decides; of several rows, the first candidate. */
-    private static final List<Step> STEPS = List.of(
-            new Step((judge, row) -> judge.nodes() < 2 && row.own(), (judge, row) -> "one node owns every key"),
-            new Step((judge, row) -> row.own() && judge.isGood(row), Judge::whyKeep),
-            new Step(
-                    (judge, row) -> row.candidate().isPlanned() && judge.isOwnKind(row) && judge.isIdeal(row),
-                    Judge::whyReplan),
-            new Step((judge, row) -> judge.isNumbered() && isA(row, "jump"), Judge::whyJump),
-            new Step((judge, row) -> judge.isFew() && isA(row, RENDEZVOUS) && judge.isIdeal(row), Judge::whyRendezvous),
-            new Step((judge, row) -> !row.candidate().isPlanned() && judge.isIdeal(row), Judge::whyIdeal),
-            new Step((judge, row) -> !row.candidate().isPlanned() && judge.isGood(row), Judge::whyGood),
-            new Step((judge, row) -> row.candidate().isPlanned() && judge.isGood(row), Judge::whyPlanned),
-            new Step((judge, row) -> row.equals(judge.evenest()), Judge::whyEvenest));
+    /**
+     * The selection criteria in priority order. The first one that matches any placement decides, and ties go to the
+     * earliest candidate.
+     */
+    private static final List<Criterion> CRITERIA = List.of(
+            new Criterion(
+                    (evaluator, row) -> evaluator.nodes() < 2 && row.isCurrent(),
+                    (evaluator, row) -> "one node owns every key"),
+            new Criterion((evaluator, row) -> row.isCurrent() && evaluator.isAcceptable(row), Evaluator::explainKeep),
+            new Criterion(
+                    (evaluator, row) ->
+                            row.candidate().isPlanned() && evaluator.hasCurrentType(row) && evaluator.isIdeal(row),
+                    Evaluator::explainReplan),
+            new Criterion(
+                    (evaluator, row) -> evaluator.hasNumberedShards() && hasType(row, "jump"), Evaluator::explainJump),
+            new Criterion(
+                    (evaluator, row) -> evaluator.hasFewNodes() && hasType(row, RENDEZVOUS) && evaluator.isIdeal(row),
+                    Evaluator::explainRendezvous),
+            new Criterion(
+                    (evaluator, row) -> !row.candidate().isPlanned() && evaluator.isIdeal(row),
+                    Evaluator::explainIdeal),
+            new Criterion(
+                    (evaluator, row) -> !row.candidate().isPlanned() && evaluator.isAcceptable(row),
+                    Evaluator::explainAcceptable),
+            new Criterion(
+                    (evaluator, row) -> row.candidate().isPlanned() && evaluator.isAcceptable(row),
+                    Evaluator::explainPlanned),
+            new Criterion((evaluator, row) -> row.equals(evaluator.bestBalanced()), Evaluator::explainBestBalanced));
 
-    private record Step(BiPredicate<Judge, Row> suits, BiFunction<Judge, Row, String> because) {}
+    private record Criterion(
+            BiPredicate<Evaluator, ComparisonRow> matches, BiFunction<Evaluator, ComparisonRow, String> explanation) {}
 
-    /** Whether the topology's own placement is advised. */
-    boolean isKept() {
-        return choice.own();
+    /** Returns whether the recommendation is to keep the current placement. */
+    boolean keepsCurrent() {
+        return choice.isCurrent();
     }
 
-    /** The advice that a comparison of at least one row gives. */
-    static Advice of(Comparison comparison, Thresholds limits) {
-        Judge judge = new Judge(comparison, limits);
-        List<Row> rows = comparison.byPreference();
-        for (Step step : STEPS) {
-            Optional<Row> row =
-                    rows.stream().filter(each -> step.suits.test(judge, each)).findFirst();
+    /** Chooses a placement from a comparison, which must not be empty. */
+    static Advice of(PlacementComparison comparison, Thresholds thresholds) {
+        Evaluator evaluator = new Evaluator(comparison, thresholds);
+        List<ComparisonRow> rows = comparison.byPreference();
+        for (Criterion criterion : CRITERIA) {
+            Optional<ComparisonRow> row = rows.stream()
+                    .filter(other -> criterion.matches.test(evaluator, other))
+                    .findFirst();
             if (row.isPresent()) {
-                Row choice = row.get();
-                return new Advice(choice, step.because.apply(judge, choice) + judge.copies(), judge.price(choice));
+                ComparisonRow choice = row.get();
+                return new Advice(
+                        choice,
+                        criterion.explanation.apply(evaluator, choice) + evaluator.describeReplicas(),
+                        evaluator.migrationShare(choice));
             }
         }
-        throw new IllegalStateException("the last step suits the most even row");
+        throw new IllegalStateException("unreachable: the last criterion always matches");
     }
 
-    /** The advice as a sentence. */
+    /** Formats the recommendation as a sentence. */
     String sentence() {
-        String verb = isKept() ? "keep " : "change to ";
-        String cost = price == null ? "" : "; the change itself moves " + Wording.percent(price) + " of keys, once";
-        return verb + choice.candidate().name() + ": " + reason + cost;
+        String action = keepsCurrent() ? "keep " : "change to ";
+        String cost = migrationShare == null
+                ? ""
+                : "; switching moves " + Formatting.percent(migrationShare) + " of keys once";
+        return action + choice.candidate().name() + ": " + reason + cost;
     }
 
-    private static boolean isA(Row row, String type) {
+    private static boolean hasType(ComparisonRow row, String type) {
         return row.type().equals(type);
     }
 
-    private static String shown(Row row) {
+    private static String describeBalance(ComparisonRow row) {
         String expected = row.balance().method() == Method.EXPECTED ? " (expected)" : "";
-        return "max/mean is " + Wording.ratio(row.maxOverMean()) + expected;
+        return "max/mean is " + Formatting.ratio(row.maxOverMean()) + expected;
     }
 
-    /** Tests rows against the thresholds, and words the reasons. */
-    private static final class Judge {
-        private final Comparison comparison;
-        private final Thresholds limits;
+    /** Evaluates placements against the thresholds and explains the result. */
+    private static final class Evaluator {
+        private final PlacementComparison comparison;
+        private final Thresholds thresholds;
 
-        Judge(Comparison comparison, Thresholds limits) {
+        Evaluator(PlacementComparison comparison, Thresholds thresholds) {
             this.comparison = comparison;
-            this.limits = limits;
+            this.thresholds = thresholds;
         }
 
         int nodes() {
             return comparison.scenario().activeNodes();
         }
 
-        boolean isFew() {
-            return nodes() <= limits.fewNodes();
+        boolean hasFewNodes() {
+            return nodes() <= thresholds.maxRendezvousNodes();
         }
 
-        boolean isEven(Row row) {
-            return row.maxOverMean() <= limits.within() && loss(row) <= limits.within() + limits.afterLoss();
+        boolean isBalanced(ComparisonRow row) {
+            return row.maxOverMean() <= thresholds.maxRatio()
+                    && ratioAfterFailure(row) <= thresholds.maxRatio() + thresholds.failureMargin();
         }
 
-        /** The worst max/mean after one loss; 0 where it is not known. */
-        private static double loss(Row row) {
-            return row.losses() == null
+        /** Returns the worst max/mean after a single node failure, or 0 if unknown. */
+        private static double ratioAfterFailure(ComparisonRow row) {
+            return row.failures() == null
                     ? 0
-                    : row.losses().leastEven().maxOverMean().toDouble();
+                    : row.failures().worstBalanced().maxOverMean().toDouble();
         }
 
-        /** Rendezvous is slow with many nodes. All others are quick. */
-        boolean isQuick(Row row) {
-            return isFew() || !isA(row, RENDEZVOUS);
+        /** Returns whether lookups are fast enough. Only rendezvous hashing with many nodes is not. */
+        boolean isFast(ComparisonRow row) {
+            return hasFewNodes() || !hasType(row, RENDEZVOUS);
         }
 
-        /** Quick and even enough, takes a joiner, and little moves needlessly. */
-        boolean isGood(Row row) {
-            return isQuick(row) && isEven(row) && row.takesJoiner() && row.needless() <= limits.needless();
+        /** Returns whether the placement is fast, balanced, can add a node, and has little needless movement. */
+        boolean isAcceptable(ComparisonRow row) {
+            return isFast(row)
+                    && isBalanced(row)
+                    && row.canAddNode()
+                    && row.needlessRatio() <= thresholds.maxNeedless();
         }
 
-        /** Quick and even enough, and nothing moves needlessly. */
-        boolean isIdeal(Row row) {
-            return isGood(row) && row.needless() == 0;
+        /** Returns whether the placement is acceptable and has no needless movement. */
+        boolean isIdeal(ComparisonRow row) {
+            return isAcceptable(row) && row.needlessRatio() == 0;
         }
 
-        Row evenest() {
-            List<Row> rows = comparison.rows();
+        ComparisonRow bestBalanced() {
+            List<ComparisonRow> rows = comparison.rows();
             return rows.stream()
-                    .filter(row -> isQuick(row) && row.needless() == 0)
+                    .filter(row -> isFast(row) && row.needlessRatio() == 0)
                     .findFirst()
                     .orElseGet(() -> rows.get(0));
         }
 
-        /** Its own row; null where the topology's rule is not compared. */
-        private @Nullable Row own() {
-            return comparison.rows().stream().filter(Row::own).findFirst().orElse(null);
+        /** Returns the row of the current placement, or null if it was not compared. */
+        private @Nullable ComparisonRow currentRow() {
+            return comparison.rows().stream()
+                    .filter(ComparisonRow::isCurrent)
+                    .findFirst()
+                    .orElse(null);
         }
 
-        String whyKeep(Row row) {
-            String needless = row.needless() == 0
-                    ? "a change moves nothing needlessly"
-                    : "a change moves " + Wording.percent(row.needless()) + " of the ideal needlessly";
-            return shown(row) + ", within " + limits.within() + ", " + afterLoss(row) + needless;
+        String explainKeep(ComparisonRow row) {
+            String needless = row.needlessRatio() == 0
+                    ? "node changes move no keys needlessly"
+                    : "needless movement is " + Formatting.percent(row.needlessRatio()) + " of the ideal movement";
+            return describeBalance(row) + ", within " + thresholds.maxRatio() + ", " + describeFailure(row) + needless;
         }
 
-        private static String afterLoss(Row row) {
-            return loss(row) == 0 ? "and " : "and " + Wording.ratio(loss(row)) + " after the worst loss of a node; ";
+        private static String describeFailure(ComparisonRow row) {
+            return ratioAfterFailure(row) == 0
+                    ? "and "
+                    : "and " + Formatting.ratio(ratioAfterFailure(row)) + " after the worst node failure; ";
         }
 
-        /** Whether a row has the type that the topology has now. */
-        boolean isOwnKind(Row row) {
+        boolean hasCurrentType(ComparisonRow row) {
             return row.type().equals(comparison.scenario().topology().rule().type());
         }
 
-        String whyReplan(Row row) {
-            return againstOwn(row) + "; the type stays the same";
+        String explainReplan(ComparisonRow row) {
+            return compareWithCurrent(row) + "; the type stays the same";
         }
 
-        /** Whether the ids are of shards, or the like, in unbroken order from 0 or 1, with one weight. */
-        boolean isNumbered() {
+        /** Returns whether the nodes are equally weighted shards, numbered consecutively from 0 or 1. */
+        boolean hasNumberedShards() {
             List<Long> numbers = new ArrayList<>();
             for (Node node : comparison.scenario().topology().nodes()) {
                 Matcher id = SHARD.matcher(node.id());
@@ -188,104 +218,110 @@ record Advice(Row choice, String reason, @Nullable Share price) {
                 }
                 numbers.add(Long.valueOf(id.group(1)));
             }
-            long least = Collections.min(numbers);
-            boolean unbroken = Collections.max(numbers) - least == numbers.size() - 1
+            long first = Collections.min(numbers);
+            boolean consecutive = Collections.max(numbers) - first == numbers.size() - 1
                     && numbers.stream().distinct().count() == numbers.size();
-            return least <= 1
-                    && unbroken
+            return first <= 1
+                    && consecutive
                     && comparison.scenario().hasEqualWeights()
                     && comparison.scenario().joiner().scaledWeight()
                             == comparison.scenario().topology().nodes().get(0).scaledWeight();
         }
 
-        String whyJump(Row row) {
-            return "the nodes are numbered shards of one weight, of which only the last may leave; " + againstOwn(row);
+        String explainJump(ComparisonRow row) {
+            return "the nodes are numbered shards of equal weight (only the last one can be removed); "
+                    + compareWithCurrent(row);
         }
 
-        String whyRendezvous(Row row) {
-            return nodes() + " nodes are few (up to " + limits.fewNodes() + "), so lookups are fast enough; "
-                    + againstOwn(row);
+        String explainRendezvous(ComparisonRow row) {
+            return "lookups are fast enough with " + nodes() + " nodes (up to " + thresholds.maxRendezvousNodes()
+                    + "); " + compareWithCurrent(row);
         }
 
-        String whyIdeal(Row row) {
-            return againstOwn(row) + "; it needs no history, and a change moves nothing needlessly";
+        String explainIdeal(ComparisonRow row) {
+            return compareWithCurrent(row) + "; it needs no stored map, and node changes move no keys needlessly";
         }
 
-        /** How even a row is, and what is wrong with the present placement. */
-        private String againstOwn(Row row) {
-            Row own = own();
-            return own == null || row.own()
-                    ? shown(row)
-                    : shown(row) + ", while " + own.candidate().name() + " " + fault(own);
+        /** Describes the balance of a placement and contrasts it with the weakness of the current one. */
+        private String compareWithCurrent(ComparisonRow row) {
+            ComparisonRow current = currentRow();
+            return current == null || row.isCurrent()
+                    ? describeBalance(row)
+                    : describeBalance(row) + ", while " + current.candidate().name() + " " + describeWeakness(current);
         }
 
-        private String fault(Row own) {
-            if (own.maxOverMean() > limits.within()) {
-                return "has " + Wording.ratio(own.maxOverMean());
+        private String describeWeakness(ComparisonRow current) {
+            if (current.maxOverMean() > thresholds.maxRatio()) {
+                return "has " + Formatting.ratio(current.maxOverMean());
             }
-            if (!isEven(own)) {
-                return "has " + Wording.ratio(loss(own)) + " after the loss of a node";
+            if (!isBalanced(current)) {
+                return "has " + Formatting.ratio(ratioAfterFailure(current)) + " after a node failure";
             }
-            if (!own.takesJoiner()) {
-                return "takes no joiner as it is";
+            if (!current.canAddNode()) {
+                return "cannot add a node as configured";
             }
-            if (Double.isInfinite(own.needless())) {
-                return "is not known to move nothing needlessly";
+            if (Double.isInfinite(current.needlessRatio())) {
+                return "may move keys needlessly";
             }
-            return isQuick(own)
-                    ? "moves " + Wording.percent(own.needless()) + " of the ideal needlessly"
-                    : "draws for each of " + nodes() + " nodes at every lookup";
+            return isFast(current)
+                    ? "has needless movement of " + Formatting.percent(current.needlessRatio())
+                            + " of the ideal movement"
+                    : "scores all " + nodes() + " nodes on every lookup";
         }
 
-        String whyPlanned(Row row) {
-            return shown(row) + ", and " + noneIdeal()
-                    + "; its map is kept in the document, and a planner moves the minimum";
+        String explainPlanned(ComparisonRow row) {
+            return describeBalance(row) + ", and " + explainNoIdeal()
+                    + "; this one stores its map in the topology document, and changes move as few keys as possible";
         }
 
-        String whyGood(Row row) {
-            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves "
-                    + Wording.percent(row.needless()) + " of the ideal needlessly";
+        String explainAcceptable(ComparisonRow row) {
+            return describeBalance(row) + ", and " + explainNoIdeal()
+                    + "; this one is stateless, and its needless movement is " + Formatting.percent(row.needlessRatio())
+                    + " of the ideal movement";
         }
 
-        /** That no placement without history does, and how near the best comes. */
-        private String noneIdeal() {
-            String none = "none that needs no history and moves nothing needlessly is within " + limits.within();
+        /**
+         * Explains that no stateless placement (one without a stored map) meets the thresholds, and how close the best
+         * one comes.
+         */
+        private String explainNoIdeal() {
+            String none = "no stateless placement with minimal movement is within " + thresholds.maxRatio();
             return comparison.rows().stream()
-                    .filter(each -> !each.candidate().isPlanned() && isQuick(each) && each.needless() == 0)
+                    .filter(other -> !other.candidate().isPlanned() && isFast(other) && other.needlessRatio() == 0)
                     .findFirst()
-                    .map(each ->
-                            none + " (" + each.candidate().name() + " has " + Wording.ratio(each.maxOverMean()) + ")")
+                    .map(other -> none + " (" + other.candidate().name() + " has "
+                            + Formatting.ratio(other.maxOverMean()) + ")")
                     .orElse(none);
         }
 
-        String whyEvenest(Row row) {
-            return shown(row) + ", the least of those that move nothing needlessly; none here is within "
-                    + limits.within();
+        String explainBestBalanced(ComparisonRow row) {
+            return describeBalance(row) + ", the best among the placements with minimal movement; none is within "
+                    + thresholds.maxRatio();
         }
 
-        String copies() {
+        String describeReplicas() {
             int copies = comparison.scenario().topology().replicas();
             int zones = comparison.scenario().zones();
             if (copies < 2 || zones == 0) {
                 return "";
             }
             return zones >= copies
-                    ? "; the " + copies + " copies of a key lie in different zones"
-                    : "; " + copies + " copies of a key share " + Wording.plural(zones, "zone");
+                    ? "; the " + copies + " copies of a key are in different zones"
+                    : "; " + copies + " copies of a key share " + Formatting.plural(zones, "zone");
         }
 
         @Nullable
-        Share price(Row choice) {
-            Row own = own();
-            if (own == null || choice.own()) {
+        Share migrationShare(ComparisonRow choice) {
+            ComparisonRow current = currentRow();
+            if (current == null || choice.isCurrent()) {
                 return null;
             }
-            Placement before = comparison.placement(own);
+            Placement before = comparison.placement(current);
             Placement after = comparison.placement(choice);
             try {
                 return Movement.of(before, after).moved();
             } catch (IllegalArgumentException e) {
-                return null; // too many pairs of nodes to list
+                return null; // too many node pairs to compute the movement
             }
         }
     }

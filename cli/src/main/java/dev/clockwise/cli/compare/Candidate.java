@@ -6,63 +6,70 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.planner.Planner;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A placement that may serve a topology.
+ * A placement to include in a comparison.
  *
- * @param name its name in the output
- * @param rule the rule
- * @param own whether the topology uses it now
- * @param limit its main drawback
+ * @param name the display name
+ * @param rule the placement rule
+ * @param isCurrent whether the topology currently uses this placement
+ * @param drawback its main drawback
  */
-record Candidate(String name, PlacementRule rule, boolean own, String limit) {
+record Candidate(String name, PlacementRule rule, boolean isCurrent, String drawback) {
 
-    /** The most draws, one for each slot and node, that a table may take to build. That is about a second. */
-    private static final long MOST_DRAWS = 1L << 28;
+    /** Maximum number of (slot, node) scores to compute when building a slot table. Takes about one second. */
+    private static final long MAX_BUILD_SCORES = 1L << 28;
 
-    /** A table with a capacity is built again for a join and for two leaves. */
+    /** A capacity-bounded table is built four times: initially, for one node addition and for two removals. */
     private static final int BUILDS_WITH_CAPACITY = 4;
 
-    /** Why this is not compared on so many nodes; empty if it is. The topology's own placement always is. */
-    Optional<String> tooSlowFor(int nodes) {
-        if (own || !(rule instanceof SlotsRule slots)) {
+    /**
+     * Returns why this candidate is too slow to build for the given node count, if it is. The current placement is
+     * never skipped.
+     */
+    Optional<String> skipReason(int nodes) {
+        if (isCurrent || !(rule instanceof SlotsRule slots)) {
             return Optional.empty();
         }
-        long most = (MOST_DRAWS >> slots.bits()) / (slots.capacity().isPresent() ? BUILDS_WITH_CAPACITY : 1);
-        return nodes <= most
+        long maxNodes = (MAX_BUILD_SCORES >> slots.bits()) / (slots.capacity().isPresent() ? BUILDS_WITH_CAPACITY : 1);
+        return nodes <= maxNodes
                 ? Optional.empty()
-                : Optional.of("not compared beyond " + Wording.plural(most, "node") + " (was " + Wording.count(nodes)
-                        + "), because each slot ranks every node: try it with clockwise plan --placement");
+                : Optional.of(
+                        "skipped above " + Formatting.plural(maxNodes, "node") + " (was " + Formatting.count(nodes)
+                                + ") because its table is slow to build: try it with clockwise plan --placement");
     }
 
-    /** Whether a planner gives the nodes their points or slots. */
+    /** Returns whether a planner assigns points or slots to the nodes. */
     boolean isPlanned() {
         return Planner.of(rule).isPresent();
     }
 
-    /** The nodes of a topology under this rule. */
+    /** Returns a topology with the same nodes and this candidate's rule. */
     Topology applyTo(Topology topology) {
-        if (own) {
+        if (isCurrent) {
             return topology;
         }
         if (topology.rule().equals(rule)) {
             return plan(topology, topology);
         }
-        boolean isList = rule.attributes().contains(Listing.ORDER);
+        boolean isOrdered = rule.attributes().contains(Listing.ORDER);
         List<Node> nodes = new ArrayList<>();
         for (Node node : topology.nodes()) {
-            Node bare = node.withPoints(List.of());
-            nodes.add(isList ? bare.withAttribute(Listing.ORDER, Integer.toString(nodes.size())) : bare);
+            Node withoutPoints = node.withPoints(List.of());
+            nodes.add(
+                    isOrdered
+                            ? withoutPoints.withAttribute(Listing.ORDER, Integer.toString(nodes.size()))
+                            : withoutPoints);
         }
         return plan(Topology.of(rule, List.of()), Topology.of(rule, nodes).withReplicas(topology.replicas()));
     }
 
-    /** The wanted topology, with points or slots if the rule has a planner. */
-    Topology plan(Topology before, Topology wanted) {
-        return Planner.of(rule).map(planner -> planner.plan(before, wanted)).orElse(wanted);
+    /** Returns the target topology, with points or slots assigned if the rule has a planner. */
+    Topology plan(Topology before, Topology target) {
+        return Planner.of(rule).map(planner -> planner.plan(before, target)).orElse(target);
     }
 }

@@ -12,83 +12,98 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.placement.Tie;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The placements that are compared. If several are good enough, the advice takes the first. */
+/** Lists the placements that {@code compare} evaluates, in order of preference. */
 final class Candidates {
 
-    /** From so many nodes on, more slots are worth a look. */
-    private static final int MANY_NODES = 50;
+    /** Node count from which a larger slot table is also evaluated. */
+    private static final int LARGE_TABLE_MIN_NODES = 50;
 
-    private static final int MOST_NODES = 256;
+    private static final int LARGE_TABLE_MAX_NODES = 256;
 
-    private static final String NEEDLESS = "a change also moves some keys between unchanged nodes";
+    private static final String NEEDLESS_MOVEMENT = "a change also moves some keys between unchanged nodes";
 
     private Candidates() {}
 
-    /** The candidates for a topology. They include its own rule, and that rule planned again. */
+    /**
+     * Returns the candidates for a topology, including its current rule and, if that rule has a planner, a replanned
+     * version of it.
+     */
     static List<Candidate> of(Topology topology) {
-        PlacementRule own = topology.rule();
+        PlacementRule currentRule = topology.rule();
         long nodes = topology.nodes().stream().filter(Node::isActive).count();
         List<Candidate> candidates = new ArrayList<>();
-        boolean known = false;
-        for (Candidate each : all(nodes)) {
-            boolean kind = each.rule().equals(own)
-                    || (each.isPlanned() && each.rule().type().equals(own.type()));
-            known |= kind;
-            Candidate candidate = kind ? new Candidate(name(own), own, true, limit(own, each)) : each;
+        boolean currentIncluded = false;
+        for (Candidate standard : standardCandidates(nodes)) {
+            boolean matchesCurrent = standard.rule().equals(currentRule)
+                    || (standard.isPlanned() && standard.rule().type().equals(currentRule.type()));
+            currentIncluded |= matchesCurrent;
+            Candidate candidate = matchesCurrent
+                    ? new Candidate(name(currentRule), currentRule, true, drawback(currentRule, standard))
+                    : standard;
             candidates.add(candidate);
-            if (kind && each.isPlanned()) {
-                candidates.add(new Candidate(name(own) + " replanned", own, false, candidate.limit()));
+            if (matchesCurrent && standard.isPlanned()) {
+                candidates.add(
+                        new Candidate(name(currentRule) + " replanned", currentRule, false, candidate.drawback()));
             }
         }
-        if (!known) {
-            candidates.add(0, new Candidate(name(own), own, true, "as the topology has it"));
+        if (!currentIncluded) {
+            candidates.add(0, new Candidate(name(currentRule), currentRule, true, "the topology's current placement"));
         }
         return candidates;
     }
 
-    private static String limit(PlacementRule own, Candidate kind) {
-        boolean otherTable = own instanceof SlotTableRule && !own.equals(SlotTableRule.REDIS_CLUSTER);
-        return otherTable ? "its slots are in the document" : kind.limit();
+    private static String drawback(PlacementRule currentRule, Candidate standard) {
+        boolean isCustomTable =
+                currentRule instanceof SlotTableRule && !currentRule.equals(SlotTableRule.REDIS_CLUSTER);
+        return isCustomTable ? "its slots are stored in the topology document" : standard.drawback();
     }
 
-    private static List<Candidate> all(long nodes) {
-        List<Candidate> all = new ArrayList<>();
-        all.add(candidate(RendezvousRule.NATIVE, "draws once for each node at every lookup"));
-        all.add(slots(16));
-        if (nodes >= MANY_NODES) {
-            all.add(slots(18));
+    private static List<Candidate> standardCandidates(long nodes) {
+        List<Candidate> candidates = new ArrayList<>();
+        candidates.add(candidate(RendezvousRule.NATIVE, "scores every node on each lookup"));
+        candidates.add(slots(16));
+        if (nodes >= LARGE_TABLE_MIN_NODES) {
+            candidates.add(slots(18));
         }
-        all.add(candidate(RingRule.NATIVE, "as even as chance; more points are evener and larger"));
-        all.add(candidate(capped(nodes), NEEDLESS));
-        all.add(candidate(MaglevRule.NATIVE, NEEDLESS));
-        all.add(candidate(RingRule.TOKENS, "its points are in the document"));
-        all.add(candidate(SlotTableRule.REDIS_CLUSTER, "for clients of Redis Cluster; its slots are in the document"));
-        all.add(candidate(JumpRule.NATIVE, "no weights; only the last node of the list may leave"));
-        all.add(candidate(ModuloRule.NATIVE, "the baseline: a change moves nearly every key"));
-        return all;
+        candidates.add(candidate(RingRule.NATIVE, "balance is random; more points improve it but use more memory"));
+        candidates.add(candidate(capacityBoundedSlots(nodes), NEEDLESS_MOVEMENT));
+        candidates.add(candidate(MaglevRule.NATIVE, NEEDLESS_MOVEMENT));
+        candidates.add(candidate(RingRule.TOKENS, "its points are stored in the topology document"));
+        candidates.add(candidate(
+                SlotTableRule.REDIS_CLUSTER,
+                "for Redis Cluster clients; its slots are stored in the topology document"));
+        candidates.add(candidate(JumpRule.NATIVE, "no weights; only the last node can be removed"));
+        candidates.add(candidate(ModuloRule.NATIVE, "the baseline: a change moves nearly every key"));
+        return candidates;
     }
 
-    private static Candidate candidate(PlacementRule rule, String limit) {
-        return new Candidate(name(rule), rule, false, limit);
+    private static Candidate candidate(PlacementRule rule, String drawback) {
+        return new Candidate(name(rule), rule, false, drawback);
     }
 
     private static Candidate slots(int bits) {
         return candidate(SlotsRule.ofBits(bits), "the number of slots can never change");
     }
 
-    /** Many nodes get more slots. Very many do not, because each change builds this table again. */
-    private static SlotsRule capped(long nodes) {
-        return SlotsRule.ofBits(nodes >= MANY_NODES && nodes <= MOST_NODES ? 18 : 16)
+    /**
+     * Returns a capacity-bounded slot rule. Medium-sized fleets get a larger table; very large fleets do not, because
+     * every change rebuilds it.
+     */
+    private static SlotsRule capacityBoundedSlots(long nodes) {
+        return SlotsRule.ofBits(nodes >= LARGE_TABLE_MIN_NODES && nodes <= LARGE_TABLE_MAX_NODES ? 18 : 16)
                 .withCapacity(new BigDecimal("1.02"));
     }
 
-    /** Whether each key of a lost node goes to the next node of its preference list, and no other key moves. */
-    static boolean isMinimal(PlacementRule rule) {
+    /**
+     * Returns whether removing a node moves each of its keys to the next node in the key's preference list, and moves
+     * no other keys.
+     */
+    static boolean hasMinimalMovement(PlacementRule rule) {
         if (rule instanceof RingRule ring) {
             boolean dependsOnOthers = ring.hasLabels()
                     && (ring.count().isShare() || ring.label().attributes().contains(Listing.ORDER));
@@ -99,7 +114,7 @@ final class Candidates {
                 || (rule instanceof SlotsRule slots && slots.capacity().isEmpty());
     }
 
-    /** The name of a rule in the output. */
+    /** Returns the display name of a rule. */
     static String name(PlacementRule rule) {
         if (rule instanceof RingRule ring && ring.spaceOfGivenPoints().isEmpty()) {
             return ring.type() + " of " + ring.points() + " points";
@@ -109,10 +124,10 @@ final class Candidates {
                     + slots.capacity().map(c -> " to " + c.toPlainString()).orElse("");
         }
         if (rule instanceof SlotTableRule table) {
-            return "slot-table " + Wording.count(table.slots());
+            return "slot-table " + Formatting.count(table.slots());
         }
         if (rule instanceof MaglevRule maglev) {
-            return "maglev " + Wording.count(maglev.table());
+            return "maglev " + Formatting.count(maglev.table());
         }
         return rule.type();
     }

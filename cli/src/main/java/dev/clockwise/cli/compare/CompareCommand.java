@@ -3,16 +3,16 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.Advice.Thresholds;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
-import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.nio.file.Path;
@@ -23,12 +23,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise compare}: every placement that can serve a topology, side by side. */
+/** {@code clockwise compare}: compares the placement algorithms that support a topology. */
 @Command(
         name = "compare",
         description = {
-            "Prints every placement that can serve a topology side by side, with advice and its reason.",
-            "How even each is, what a join and a leave move, what it costs and what it cannot do. Nothing is changed."
+            "Compare placement algorithms and recommend one.",
+            "For each placement, shows the balance, the keys moved when a node joins or leaves, the"
+                    + " memory use and the main drawback. Nothing is modified."
         },
         footer = {
             "  clockwise compare -t examples/four-caches.yaml",
@@ -43,25 +44,25 @@ public final class CompareCommand extends ReportCommand {
     @Option(
             names = "--add",
             paramLabel = "ID[=W]",
-            description = "The node that joins (default: one of the mean weight), in the zone of the fewest nodes.")
+            description = "The node to add, in the zone with the fewest nodes (default: a node of average weight).")
     private @Nullable String added;
 
     @Option(
             names = "--remove",
             paramLabel = "ID",
-            description = "The node that leaves (default: each in turn; the mean and the largest are shown).")
+            description = "The node to remove (default: each node in turn, showing the mean and the largest movement).")
     private @Nullable String removed;
 
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "Count these keys too, one a line; - for standard input.")
-    private @Nullable Path keys;
+            description = "Also count the keys in this file, one per line (- for standard input).")
+    private @Nullable Path keyFile;
 
     @Option(
             names = "--within",
             paramLabel = "RATIO",
-            description = "The greatest max/mean that will do, which advice keeps to (default 1.1).")
+            description = "Highest acceptable max/mean for the recommended placement (default 1.1).")
     private @Nullable String within;
 
     @Mixin
@@ -74,58 +75,61 @@ public final class CompareCommand extends ReportCommand {
     @Override
     public Integer call() {
         NamedTopology named = topology.read(terminal);
-        Thresholds limits = within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withWithin(ratio(within));
-        Scenario scenario = scenario(named.topology());
-        TopologyOptions.place(terminal, named.topology()); // fails if the topology itself cannot be placed
+        Thresholds thresholds =
+                within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withMaxRatio(parseRatio(within));
+        Scenario scenario = buildScenario(named.topology());
+        TopologyOptions.place(terminal, named.topology()); // fail early if the current placement is invalid
         long start = terminal.clock().getAsLong();
-        Comparison comparison = new Comparison(scenario, (what, step) -> Phase.step(terminal, start, what, step));
-        if (keys != null) {
-            KeyLines.ofFile(KeySource.of(keys, raw), terminal, comparison::count);
+        PlacementComparison comparison =
+                new PlacementComparison(scenario, (label, step) -> BusyIndicator.runStep(terminal, start, label, step));
+        if (keyFile != null) {
+            KeyReader.readNonEmpty(KeySource.of(keyFile, raw), terminal, comparison::count);
         }
         long epoch = named.topology().epoch();
-        comparison.measure(keys != null);
-        CompareReport report = Phase.of(terminal, "choosing", () -> comparison.report(named.name(), epoch, limits));
+        comparison.measure(keyFile != null);
+        CompareReport report =
+                BusyIndicator.run(terminal, "choosing", () -> comparison.report(named.name(), epoch, thresholds));
         print(new CompareText(report, terminal)::print, out -> new CompareJson(report, out).write());
-        return Exit.FINE;
+        return ExitCodes.OK;
     }
 
-    private static double ratio(String within) {
-        return Numbers.decimal("--within", within, 1, 1000, "1.1").doubleValue();
+    private static double parseRatio(String within) {
+        return NumericOptions.parseDecimal("--within", within, 1, 1000, "1.1").doubleValue();
     }
 
-    private Scenario scenario(Topology before) {
+    private Scenario buildScenario(Topology before) {
         TopologyOptions.requireActive(before);
         Optional<String> leaver = Optional.ofNullable(removed)
-                .map(list -> leaver(before, one("--remove", NodeLists.names("--remove", List.of(list), before))));
-        Scenario usual = Scenario.of(before);
+                .map(list -> requireRemovable(
+                        before, requireSingle("--remove", NodeLists.parseNames("--remove", List.of(list), before))));
+        Scenario defaults = Scenario.of(before);
         if (added == null) {
-            return new Scenario(usual.topology(), usual.joiner(), leaver);
+            return new Scenario(defaults.topology(), defaults.joiner(), leaver);
         }
-        Node joiner = one("--add", NodeLists.joiners("--add", List.of(added), before));
+        Node joiner = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before));
         if (before.node(joiner.id()).isPresent()) {
-            throw new Fault(
-                    "--add names node \"" + joiner.id() + "\", which is in the topology already: name a new one");
+            throw new CliException("--add: node \"" + joiner.id() + "\" is already in the topology");
         }
         return Scenario.of(before, joiner, leaver);
     }
 
-    private static <T> T one(String option, List<T> nodes) {
+    private static <T> T requireSingle(String option, List<T> nodes) {
         if (nodes.size() != 1) {
-            throw new Fault(option + " must name one node (was " + nodes.size()
-                    + "): name one here, or several in clockwise plan");
+            throw new CliException(option + " takes exactly one node (was " + nodes.size()
+                    + "): use clockwise plan to change several");
         }
         return nodes.get(0);
     }
 
-    private static String leaver(Topology before, String id) {
+    private static String requireRemovable(Topology before, String id) {
         Node node = before.node(id).orElseThrow(() -> TopologyOptions.unknownNode("--remove", id));
         if (!node.isActive()) {
-            throw new Fault("--remove names node \"" + id
-                    + "\", which is drained and owns nothing: name one of positive weight");
+            throw new CliException(
+                    "--remove: node \"" + id + "\" is drained and owns no keys; choose a node with a positive weight");
         }
         if (before.nodes().stream().filter(Node::isActive).count() == 1) {
-            throw new Fault("--remove names node \"" + id
-                    + "\", the only one of positive weight, without which no placement owns a key: add another first");
+            throw new CliException(
+                    "--remove: node \"" + id + "\" is the only node with a positive weight; add another node first");
         }
         return id;
     }

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Node;
-import dev.clockwise.cli.compare.Leaves.Leave;
+import dev.clockwise.cli.compare.NodeRemovals.Removal;
 import dev.clockwise.topology.json.Json;
 
-/** A comparison as one JSON document. */
+/** Renders a {@link CompareReport} as JSON. */
 final class CompareJson {
 
     private final CompareReport report;
@@ -32,75 +32,76 @@ final class CompareJson {
                         .weight("weight", joiner.weight())
                         .text("zone", joiner.zone()));
         json.text("leaver", scenario.leaver().orElse(null)).count("keys", report.keys());
-        json.objects("placements", report.rows(), row -> row(row));
+        json.objects("placements", report.rows(), row -> writeRow(row));
         json.objects(
                 "unserved",
-                report.unserved(),
-                each -> json.text("placement", each.candidate().name())
-                        .text("type", each.candidate().rule().type())
-                        .text("reason", each.reason()));
-        advice(report.advice());
+                report.skipped(),
+                skipped -> json.text("placement", skipped.candidate().name())
+                        .text("type", skipped.candidate().rule().type())
+                        .text("reason", skipped.reason()));
+        writeAdvice(report.advice());
     }
 
-    private void row(Row row) {
+    private void writeRow(ComparisonRow row) {
         json.text("placement", row.candidate().name())
                 .text("type", row.type())
-                .flag("own", row.own())
+                .flag("own", row.isCurrent())
                 .flag("planned", row.candidate().isPlanned());
         json.object("balance", () -> json.balance(row.balance()));
         json.objectOrNull(
-                "counted", row.counted(), keys -> json.balance(keys.balance()).count("joined", keys.joined()));
-        json.objectOrNull("join", row.join(), join -> moves(join).number("donors", join.partners()));
-        json.objectOrNull("leave", row.leaves(), this::leaves);
-        json.objectOrNull("loss", row.losses(), this::losses);
+                "counted", row.counted(), keys -> json.balance(keys.balance()).count("joined", keys.movedByJoin()));
+        json.objectOrNull("join", row.join(), join -> writeMovement(join).number("donors", join.partners()));
+        json.objectOrNull("leave", row.removals(), this::writeRemovals);
+        json.objectOrNull("loss", row.failures(), this::writeFailures);
         json.number("bytes", row.bytes());
-        // Nothing is timed. The two fields stay for scripts that read them.
-        json.nothing("buildNanoseconds");
-        json.nothing("lookupNanoseconds");
-        json.text("limit", row.candidate().limit());
-        json.array("missing", row.missing(), json::text);
+        // Always null. These two fields are kept for compatibility with existing scripts.
+        json.nullField("buildNanoseconds");
+        json.nullField("lookupNanoseconds");
+        json.text("limit", row.candidate().drawback());
+        json.array("missing", row.errors(), json::text);
     }
 
-    private Json moves(NodeMovement moves) {
-        json.share(moves.moved());
-        json.share("ideal", moves.ideal());
-        json.share("needless", moves.needless());
-        return json.count("arcs", moves.arcs()).text("method", moves.method().toString());
+    private Json writeMovement(NodeMovement movement) {
+        json.share(movement.moved());
+        json.share("ideal", movement.ideal());
+        json.share("needless", movement.needless());
+        return json.count("arcs", movement.arcs())
+                .text("method", movement.method().toString());
     }
 
-    private void leaves(Leaves leaves) {
-        tried(leaves)
-                .share("mean", leaves.meanMoved())
-                .share("meanIdeal", leaves.meanIdeal())
-                .share("meanNeedless", leaves.meanNeedless())
-                .object("largest", () -> leave(leaves.largest()));
+    private void writeRemovals(NodeRemovals removals) {
+        writeSampleSize(removals)
+                .share("mean", removals.meanMoved())
+                .share("meanIdeal", removals.meanIdeal())
+                .share("meanNeedless", removals.meanNeedless())
+                .object("largest", () -> writeRemoval(removals.largest()));
     }
 
-    private void losses(Leaves losses) {
-        Leave worst = losses.leastEven();
-        tried(losses)
+    private void writeFailures(NodeRemovals failures) {
+        Removal worst = failures.worstBalanced();
+        writeSampleSize(failures)
                 .text("id", worst.node().id())
                 .number("maxOverMean", worst.maxOverMean().toDouble())
-                .text("method", losses.method().toString());
+                .text("method", failures.method().toString());
     }
 
-    private Json tried(Leaves leaves) {
-        return json.number("tried", leaves.each().size()).number("nodes", leaves.nodes());
+    private Json writeSampleSize(NodeRemovals removals) {
+        return json.number("tried", removals.removals().size()).number("nodes", removals.nodes());
     }
 
-    private void leave(Leave leave) {
-        json.text("id", leave.node().id());
-        moves(leave.moves());
-        json.number("heirs", leave.moves().partners());
+    private void writeRemoval(Removal removal) {
+        json.text("id", removal.node().id());
+        writeMovement(removal.movement());
+        json.number("heirs", removal.movement().partners());
     }
 
-    private void advice(Advice advice) {
+    private void writeAdvice(Advice advice) {
         json.object("advice", () -> {
             json.text("placement", advice.choice().candidate().name())
-                    .flag("keep", advice.isKept())
-                    .number("within", report.within())
+                    .flag("keep", advice.keepsCurrent())
+                    .number("within", report.maxRatio())
                     .text("reason", advice.reason());
-            json.objectOrNull("moves", advice.price(), json::share);
+            json.objectOrNull("moves", advice.migrationShare(), json::share);
         });
     }
 }

@@ -4,27 +4,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of {@code compare}. Text and JSON only print it.
+ * The results of {@code compare}.
  *
  * @param name the name of the topology
- * @param epoch its epoch
- * @param scenario the nodes, the joiner and the leaver
- * @param rows the placements that can serve the topology
- * @param unserved those that cannot
- * @param keys how many keys were counted; null without {@code --keys}
- * @param within the greatest max/mean that the advice accepts
- * @param advice which placement to take
+ * @param epoch the epoch of the topology
+ * @param scenario the simulated node changes
+ * @param rows the results for each evaluated placement
+ * @param skipped the placements that could not be evaluated
+ * @param keys the number of keys counted; null without {@code --keys}
+ * @param maxRatio the highest max/mean acceptable for the recommendation
+ * @param advice the recommended placement
  */
 record CompareReport(
         String name,
         long epoch,
         Scenario scenario,
-        List<Row> rows,
-        List<Unserved> unserved,
+        List<ComparisonRow> rows,
+        List<Skipped> skipped,
         @Nullable Long keys,
-        double within,
+        double maxRatio,
         Advice advice) {
 
-    /** A placement that cannot serve the topology, and why. */
-    record Unserved(Candidate candidate, String reason) {}
+    /** A placement that could not be evaluated, with the reason. */
+    record Skipped(Candidate candidate, String reason) {}
 }

@@ -3,12 +3,12 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.cli.compare.CompareReport.Unserved;
-import dev.clockwise.cli.compare.Row.Counted;
-import dev.clockwise.cli.terminal.Panels;
+import dev.clockwise.cli.compare.CompareReport.Skipped;
+import dev.clockwise.cli.compare.ComparisonRow.KeyCounts;
+import dev.clockwise.cli.terminal.PanelTable;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison for people: tables as wide as the screen, what each placement cannot do, and advice. */
+/**
+ * Renders a {@link CompareReport} as text: tables that fit the terminal, each placement's drawbacks, and the
+ * recommendation.
+ */
 final class CompareText {
 
     private static final String NONE = "–";
@@ -30,190 +33,209 @@ final class CompareText {
     }
 
     void print() {
-        heading();
-        terminal.line();
+        printHeading();
+        terminal.println();
         panels().print(report.rows(), terminal);
-        terminal.line();
-        legend();
-        limits();
-        terminal.line();
-        terminal.line(Styled.bold("Advice"), ": " + report.advice().sentence() + ".");
+        terminal.println();
+        printLegend();
+        printDrawbacks();
+        terminal.println();
+        terminal.println(Styled.bold("Advice"), ": " + report.advice().sentence() + ".");
     }
 
-    private void heading() {
+    private void printHeading() {
         Scenario scenario = report.scenario();
         int nodes = scenario.topology().nodes().size();
-        terminal.line(
+        terminal.println(
                 Styled.bold(report.name()),
                 " (epoch " + report.epoch() + ", "
-                        + Wording.plural(nodes, "node") + "): "
-                        + Wording.plural(report.rows().size(), "placement") + " side by side");
+                        + Formatting.plural(nodes, "node") + "): "
+                        + Formatting.plural(report.rows().size(), "placement") + " side by side");
         Node joiner = scenario.joiner();
         String zone = joiner.zone();
-        terminal.line("join   of " + Wording.id(joiner) + ", weight "
+        terminal.println("join   of " + Formatting.id(joiner) + ", weight "
                 + joiner.weight().toPlainString()
                 + (zone == null ? "" : ", zone " + zone));
-        if (hasLeaves()) {
-            terminal.line("leave  of " + scenario.leaver().orElse(eachNode()));
+        if (canRemoveNode()) {
+            terminal.println("leave  of " + scenario.leaver().orElse(describeRemovals()));
         }
     }
 
-    /** Whether there is a node that can leave others behind. */
-    private boolean hasLeaves() {
+    private boolean canRemoveNode() {
         return report.scenario().activeNodes() > 1;
     }
 
-    private String eachNode() {
-        boolean part = report.rows().stream().anyMatch(row -> isPart(row.leaves()));
-        return "each node in turn" + (part ? ", of some where marked °" : "") + ": the mean, and the largest";
+    private String describeRemovals() {
+        boolean sampled = report.rows().stream().anyMatch(row -> isSampled(row.removals()));
+        return "each node in turn" + (sampled ? " (a sample of nodes if marked °)" : "")
+                + ", showing the mean and the largest";
     }
 
-    private Panels<Row> panels() {
-        Panels<Row> panels = new Panels<>("PLACEMENT", this::name);
-        evenness(panels);
-        join(panels);
-        if (hasLeaves()) {
-            leave(panels);
+    private PanelTable<ComparisonRow> panels() {
+        PanelTable<ComparisonRow> panels = new PanelTable<>("PLACEMENT", this::name);
+        addBalanceColumns(panels);
+        joinColumns(panels);
+        if (canRemoveNode()) {
+            removalColumns(panels);
         }
-        cost(panels);
+        addMemoryColumn(panels);
         return panels;
     }
 
-    private String name(Row row) {
-        return (row.own() ? "* " : "  ") + row.candidate().name();
+    private String name(ComparisonRow row) {
+        return (row.isCurrent() ? "* " : "  ") + row.candidate().name();
     }
 
-    private void evenness(Panels<Row> panels) {
-        panels.panel()
+    private void addBalanceColumns(PanelTable<ComparisonRow> panels) {
+        panels.startPanel()
                 .column(">MAX/MEAN", row -> maxOverMean(row))
-                .column(">MIN/MEAN", row -> Wording.ratio(row.balance().minOverMean()));
+                .column(">MIN/MEAN", row -> Formatting.ratio(row.balance().minOverMean()));
         if (report.keys() != null) {
-            panels.column(">KEYS MAX", counted(c -> Wording.ratio(c.balance().maxOverMean())))
-                    .column(">MIN", counted(c -> Wording.ratio(c.balance().minOverMean())));
+            panels.column(
+                            ">KEYS MAX",
+                            keyCountCell(c -> Formatting.ratio(c.balance().maxOverMean())))
+                    .column(
+                            ">MIN",
+                            keyCountCell(c -> Formatting.ratio(c.balance().minOverMean())));
         }
-        if (hasLeaves()) {
-            panels.column(">AFTER A LOSS", row -> afterLoss(row.losses()));
+        if (canRemoveNode()) {
+            panels.column(">AFTER A LOSS", row -> afterLoss(row.failures()));
         }
     }
 
-    private static String maxOverMean(Row row) {
+    private static String maxOverMean(ComparisonRow row) {
         String mark = row.balance().method() == Method.EXACT ? "" : "~";
-        return mark + Wording.ratio(row.maxOverMean());
+        return mark + Formatting.ratio(row.maxOverMean());
     }
 
-    private static Function<Row, String> counted(Function<Counted, String> figure) {
-        return row -> row.counted() == null ? NONE : figure.apply(row.counted());
+    private static Function<ComparisonRow, String> keyCountCell(Function<KeyCounts, String> formatter) {
+        return row -> row.counted() == null ? NONE : formatter.apply(row.counted());
     }
 
-    private static String afterLoss(@Nullable Leaves losses) {
-        if (losses == null) {
+    private static String afterLoss(@Nullable NodeRemovals failures) {
+        if (failures == null) {
             return NONE;
         }
-        String mark = losses.method() == Method.EXACT ? "" : "~";
-        return mark + Wording.ratio(losses.leastEven().maxOverMean()) + part(losses);
+        String mark = failures.method() == Method.EXACT ? "" : "~";
+        return mark + Formatting.ratio(failures.worstBalanced().maxOverMean()) + sampleMarker(failures);
     }
 
-    /** Marks figures for which not every node was tried. */
-    private static String part(Leaves leaves) {
-        return isPart(leaves) ? "°" : "";
+    /** Returns the marker for values computed from a sample of the nodes. */
+    private static String sampleMarker(NodeRemovals removals) {
+        return isSampled(removals) ? "°" : "";
     }
 
-    private static boolean isPart(@Nullable Leaves leaves) {
-        return leaves != null && leaves.each().size() < leaves.nodes();
+    private static boolean isSampled(@Nullable NodeRemovals removals) {
+        return removals != null && removals.removals().size() < removals.nodes();
     }
 
-    private void cost(Panels<Row> panels) {
-        panels.panel().column(">MEMORY", row -> Wording.bytes(row.bytes()));
+    private void addMemoryColumn(PanelTable<ComparisonRow> panels) {
+        panels.startPanel().column(">MEMORY", row -> Formatting.bytes(row.bytes()));
     }
 
-    private void join(Panels<Row> panels) {
-        panels.panel()
-                .column(">JOIN", join(moves -> percent(moves.moved(), moves.method())))
-                .column(">×IDEAL", join(moves -> ratio(moves.overIdeal())))
-                .column(">NEEDLESS", join(moves -> Wording.percent(moves.needless())))
-                .column(">ARCS", join(CompareText::arcs))
-                .column(">SOURCES", join(moves -> Wording.count(moves.partners())));
+    private void joinColumns(PanelTable<ComparisonRow> panels) {
+        panels.startPanel()
+                .column(">JOIN", joinColumns(movement -> percent(movement.moved(), movement.method())))
+                .column(">×IDEAL", joinColumns(movement -> ratio(movement.overIdeal())))
+                .column(">NEEDLESS", joinColumns(movement -> Formatting.percent(movement.needless())))
+                .column(">ARCS", joinColumns(CompareText::arcs))
+                .column(">SOURCES", joinColumns(movement -> Formatting.count(movement.partners())));
         if (report.keys() != null) {
-            panels.column(">KEYS", counted(c -> c.joined() == null ? NONE : Wording.count(c.joined())));
+            panels.column(
+                    ">KEYS", keyCountCell(c -> c.movedByJoin() == null ? NONE : Formatting.count(c.movedByJoin())));
         }
     }
 
-    private static Function<Row, String> join(Function<NodeMovement, String> figure) {
-        return row -> row.join() == null ? NONE : figure.apply(row.join());
+    private static Function<ComparisonRow, String> joinColumns(Function<NodeMovement, String> formatter) {
+        return row -> row.join() == null ? NONE : formatter.apply(row.join());
     }
 
     private static String percent(Share share, Method method) {
-        return (method == Method.EXACT ? "" : "~") + Wording.percent(share);
+        return (method == Method.EXACT ? "" : "~") + Formatting.percent(share);
     }
 
     private static String ratio(double ratio) {
         return String.format(Locale.ROOT, ratio < 100 ? "%.2f" : "%.0f", ratio);
     }
 
-    private static String arcs(NodeMovement moves) {
-        return moves.arcs() == null ? NONE : Wording.count(moves.arcs());
+    private static String arcs(NodeMovement movement) {
+        return movement.arcs() == null ? NONE : Formatting.count(movement.arcs());
     }
 
-    private void leave(Panels<Row> panels) {
-        panels.panel().column(">LEAVE", leave(leaves -> percent(leaves.meanMoved(), leaves.method()) + part(leaves)));
+    private void removalColumns(PanelTable<ComparisonRow> panels) {
+        panels.startPanel()
+                .column(
+                        ">LEAVE",
+                        removalColumns(
+                                removals -> percent(removals.meanMoved(), removals.method()) + sampleMarker(removals)));
         if (report.scenario().leaver().isEmpty()) {
             panels.column(
                     ">LARGEST",
-                    leave(leaves -> Wording.percent(leaves.largest().moves().moved()) + part(leaves)));
+                    removalColumns(removals ->
+                            Formatting.percent(removals.largest().movement().moved()) + sampleMarker(removals)));
         } else {
             panels.column(
-                    ">×IDEAL", leave(leaves -> ratio(leaves.largest().moves().overIdeal())));
+                    ">×IDEAL",
+                    removalColumns(
+                            removals -> ratio(removals.largest().movement().overIdeal())));
         }
-        panels.column(">NEEDLESS", leave(leaves -> Wording.percent(leaves.meanNeedless()) + part(leaves)))
-                .column(">ARCS", leave(leaves -> arcs(leaves.largest().moves())))
+        panels.column(
+                        ">NEEDLESS",
+                        removalColumns(
+                                removals -> Formatting.percent(removals.meanNeedless()) + sampleMarker(removals)))
+                .column(
+                        ">ARCS",
+                        removalColumns(removals -> arcs(removals.largest().movement())))
                 .column(
                         ">TARGETS",
-                        leave(leaves -> Wording.count(leaves.largest().moves().partners())));
+                        removalColumns(removals ->
+                                Formatting.count(removals.largest().movement().partners())));
     }
 
-    private static Function<Row, String> leave(Function<Leaves, String> figure) {
-        return row -> row.leaves() == null ? NONE : figure.apply(row.leaves());
+    private static Function<ComparisonRow, String> removalColumns(Function<NodeRemovals, String> formatter) {
+        return row -> row.removals() == null ? NONE : formatter.apply(row.removals());
     }
 
-    /** What the marks mean, of those that are there. */
-    private void legend() {
-        mark("*", "the topology's own", row -> row.own());
-        mark("~", "expected by theory, not exact", row -> row.balance().method() != Method.EXACT);
-        mark("°", "of some nodes tried, not of each", row -> isPart(row.losses()) || isPart(row.leaves()));
+    /** Explains the markers that appear in the tables. */
+    private void printLegend() {
+        printLegendEntry("*", "current placement", row -> row.isCurrent());
+        printLegendEntry("~", "expected value, not exact", row -> row.balance().method() != Method.EXACT);
+        printLegendEntry(
+                "°", "based on a sample of the nodes", row -> isSampled(row.failures()) || isSampled(row.removals()));
     }
 
-    private void mark(String mark, String meaning, Predicate<Row> has) {
-        if (report.rows().stream().anyMatch(has)) {
-            terminal.line(mark + " " + meaning);
+    private void printLegendEntry(String mark, String meaning, Predicate<ComparisonRow> appliesTo) {
+        if (report.rows().stream().anyMatch(appliesTo)) {
+            terminal.println(mark + " " + meaning);
         }
     }
 
-    private void limits() {
-        terminal.line();
-        terminal.line(Styled.dim("LIMITS"));
-        int width = widest();
-        for (Row row : report.rows()) {
-            limit(width, row.candidate().name(), row.candidate().limit());
-            row.missing().forEach(why -> limit(width, "", why));
+    private void printDrawbacks() {
+        terminal.println();
+        terminal.println(Styled.dim("LIMITS"));
+        int width = maxNameWidth();
+        for (ComparisonRow row : report.rows()) {
+            printDrawback(width, row.candidate().name(), row.candidate().drawback());
+            row.errors().forEach(reason -> printDrawback(width, "", reason));
         }
-        List<Unserved> unserved = report.unserved();
-        if (!unserved.isEmpty()) {
-            terminal.line();
-            terminal.line(Styled.dim("CANNOT SERVE THIS TOPOLOGY"));
-            unserved.forEach(each -> limit(width, each.candidate().name(), each.reason()));
+        List<Skipped> skipped = report.skipped();
+        if (!skipped.isEmpty()) {
+            terminal.println();
+            terminal.println(Styled.dim("CANNOT SERVE THIS TOPOLOGY"));
+            skipped.forEach(entry -> printDrawback(width, entry.candidate().name(), entry.reason()));
         }
     }
 
-    private int widest() {
+    private int maxNameWidth() {
         return Stream.concat(
-                        report.rows().stream().map(Row::candidate),
-                        report.unserved().stream().map(Unserved::candidate))
+                        report.rows().stream().map(ComparisonRow::candidate),
+                        report.skipped().stream().map(Skipped::candidate))
                 .mapToInt(candidate -> candidate.name().length())
                 .max()
                 .orElse(0);
     }
 
-    private void limit(int width, String name, String text) {
-        terminal.line("  " + name + " ".repeat(width - name.length()) + "  " + text);
+    private void printDrawback(int width, String name, String text) {
+        terminal.println("  " + name + " ".repeat(width - name.length()) + "  " + text);
     }
 }

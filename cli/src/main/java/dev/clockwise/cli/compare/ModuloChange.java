@@ -10,40 +10,44 @@ import java.math.BigInteger;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** What one node moves under modulo. Keys flow between nearly all pairs of nodes, so the flows are not listed. */
+/**
+ * Computes the key movement when a node is added to or removed from a modulo placement. Avoids listing individual
+ * flows, because keys move between nearly all pairs of nodes.
+ */
 final class ModuloChange {
 
     private ModuloChange() {}
 
     /**
-     * The exact movement between the placements with and without a node, in either direction.
+     * Returns the exact movement between the placements with and without a node, which is the same in both directions.
      *
-     * @return empty unless both are modulo, with a common period that is short enough to walk
+     * @return empty unless both placements are modulo and their common period is short enough to enumerate
      */
     static Optional<NodeMovement> of(Placement with, Placement without, String id) {
         if (!(with.ownership() instanceof Residues larger) || !(without.ownership() instanceof Residues smaller)) {
             return Optional.empty();
         }
         Optional<Balance.NodeShare> changed = Balance.of(with).nodes().stream()
-                .filter(each -> each.node().isActive() && each.node().id().equals(id))
+                .filter(nodeShare ->
+                        nodeShare.node().isActive() && nodeShare.node().id().equals(id))
                 .findFirst();
         return changed.flatMap(node -> ExactMovement.moved(with, without).map(moved -> {
             Share needless = moved.minusOrZero(node.share());
-            int partners = partners(larger, smaller, id);
+            int partners = countPartners(larger, smaller, id);
             return new NodeMovement(moved, node.ideal(), needless, null, partners, Method.EXACT);
         }));
     }
 
-    /** How many nodes own the node's positions when it is not there. */
-    private static int partners(Residues with, Residues without, String id) {
+    /** Counts the nodes that take over hash positions from the given node when it is removed. */
+    private static int countPartners(Residues with, Residues without, String id) {
         BigInteger n = BigInteger.valueOf(with.modulus());
         BigInteger m = BigInteger.valueOf(without.modulus());
         long period = n.divide(n.gcd(m)).multiply(m).min(with.space().size()).longValueExact();
         BitSet partners = new BitSet();
         for (long residue = 0; residue < Math.min(with.modulus(), period); residue++) {
             if (with.owner(with.cellAt(residue)).id().equals(id)) {
-                for (long at = residue; at < period; at += with.modulus()) {
-                    partners.set(without.ownerNumber(without.cellAt(at)));
+                for (long position = residue; position < period; position += with.modulus()) {
+                    partners.set(without.ownerNumber(without.cellAt(position)));
                 }
             }
         }

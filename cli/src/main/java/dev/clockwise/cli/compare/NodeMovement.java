@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that joins or leaves moves.
+ * The key movement caused by adding or removing one node.
  *
  * @param moved the share of keys that change owner
- * @param ideal the least that any placement must move
- * @param needless what moves between nodes that did not change
- * @param arcs how many arcs or runs of slots change owner; null where they are not known
- * @param partners how many nodes give keys to the joiner, or take them from the leaver
- * @param method how the shares were obtained
+ * @param ideal the minimum share that any placement would have to move
+ * @param needless the share that moves between unchanged nodes
+ * @param arcs the number of ring arcs or slot ranges that change owner; null if unknown
+ * @param partners the number of nodes that exchange keys with the added or removed node
+ * @param method how the shares were computed
  */
 record NodeMovement(
         Share moved, Share ideal, Share needless, @Nullable Long arcs, int partners, Method method) {
@@ -40,13 +40,13 @@ record NodeMovement(
 
     private static NodeMovement of(Movement movement, List<Flow> partners) {
         List<Arc> arcs = movement.arcs();
-        Long touched =
+        Long movedArcs =
                 arcs.isEmpty() ? null : arcs.stream().filter(Arc::isMoved).count();
         return new NodeMovement(
-                movement.moved(), movement.ideal(), movement.needless(), touched, partners.size(), movement.method());
+                movement.moved(), movement.ideal(), movement.needless(), movedArcs, partners.size(), movement.method());
     }
 
-    /** What is moved over what must be; 1 where nothing must. */
+    /** Returns the ratio of actual to ideal movement, or 1 if the ideal is zero. */
     double overIdeal() {
         return ideal.isZero() ? 1 : moved.over(ideal).toDouble();
     }

@@ -15,29 +15,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that every placement is put through: a node that joins, and nodes that leave.
+ * The node addition and removals that {@code compare} simulates for every placement.
  *
- * @param topology the nodes before, under the user's rule
- * @param joiner the node that joins
- * @param leaver the id of the only node that leaves; empty where each of them does in turn
+ * @param topology the original topology
+ * @param joiner the node to add
+ * @param leaver the id of the node to remove, or empty to remove each node in turn
  */
 record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
 
-    /** A joiner of the mean weight, and each node in turn that leaves. */
+    /** Creates the default scenario: add a node of average weight, and remove each node in turn. */
     static Scenario of(Topology topology) {
-        Node joiner = Node.of(freeId(topology)).withWeight(meanWeight(topology));
+        Node joiner = Node.of(unusedId(topology)).withWeight(meanWeight(topology));
         return of(topology, joiner, Optional.empty());
     }
 
     /**
-     * This joiner, in the zone of the fewest nodes, and this leaver. The epoch is set to 1: a comparison changes none.
+     * Creates a scenario that adds {@code joiner} to the zone with the fewest nodes. The epoch is irrelevant here and
+     * is reset to 1.
      */
     static Scenario of(Topology topology, Node joiner, Optional<String> leaver) {
         Node zoned = joiner.withZone(smallestZone(topology));
         return new Scenario(topology.withEpoch(1), Listing.joining(zoned, topology), leaver);
     }
 
-    private static String freeId(Topology topology) {
+    private static String unusedId(Topology topology) {
         String id = "new-node";
         for (int i = 2; topology.node(id).isPresent(); i++) {
             id = "new-node-" + i;
@@ -46,8 +47,8 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
     }
 
     /**
-     * The mean weight of the active nodes. If it needs rounding, the nearest weight of a node is taken. With a rounded
-     * weight, modulo would repeat each node very often.
+     * Returns the mean weight of the active nodes, or the closest existing weight if the mean would need rounding. A
+     * rounded weight would make the weighted modulo table very large.
      */
     static BigDecimal meanWeight(Topology topology) {
         List<BigDecimal> weights = active(topology).map(Node::weight).toList();
@@ -67,7 +68,7 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
                 .orElseThrow();
     }
 
-    /** The named zone with the fewest active nodes, the first by name; null where none is named. */
+    /** Returns the zone with the fewest active nodes, breaking ties by name, or null if no node has a zone. */
     private static @Nullable String smallestZone(Topology topology) {
         Map<String, Integer> sizes = new TreeMap<>();
         for (Node node : topology.nodes()) {
@@ -86,12 +87,12 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
         return topology.nodes().stream().filter(Node::isActive);
     }
 
-    /** How many nodes have a weight above zero. */
+    /** Returns the number of nodes with a positive weight. */
     int activeNodes() {
         return (int) active(topology).count();
     }
 
-    /** How many zones the active nodes name. */
+    /** Returns the number of distinct zones among the active nodes. */
     int zones() {
         return (int) active(topology)
                 .map(Node::zone)
@@ -100,7 +101,7 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
                 .count();
     }
 
-    /** Whether all active nodes have one weight. */
+    /** Returns whether all active nodes have the same weight. */
     boolean hasEqualWeights() {
         return active(topology).map(Node::weight).distinct().count() <= 1;
     }

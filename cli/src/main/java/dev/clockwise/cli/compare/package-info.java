@@ -1,8 +1,10 @@
 /**
- * {@code clockwise compare}: placements side by side on the same nodes. {@code Candidates} lists them: add a new one
- * there. A {@code Measurement} puts one through the join and the leaves of a {@code Scenario}, and gives a {@code Row}.
- * {@code Comparison} collects the rows, and {@code Advice} picks one. {@code CompareText} and {@code CompareJson} print
- * the {@code CompareReport}. {@code Loss} says what a failed node does to the others; {@code check} uses it too.
+ * The {@code compare} subcommand, which evaluates placement algorithms on the same nodes.
+ *
+ * <p>{@code Candidates} lists the placements; add new ones there. A {@code CandidateEvaluation} applies the node
+ * changes of a {@code Scenario} to one placement and produces a {@code ComparisonRow}. {@code PlacementComparison}
+ * collects the rows, and {@code Advice} recommends one. {@code CompareText} and {@code CompareJson} render the
+ * {@code CompareReport}. {@code NodeFailure} is shared with {@code check}.
  */
 @NullMarked
 package dev.clockwise.cli.compare;

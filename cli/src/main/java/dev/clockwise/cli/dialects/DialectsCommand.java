@@ -1,8 +1,8 @@
 package dev.clockwise.cli.dialects;
 
-import dev.clockwise.cli.options.NearNames;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.options.NameSuggestions;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Dialect;
@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise dialects}: by whose rules keys can be placed, and the parameters of each. */
+/** {@code clockwise dialects}: lists the supported dialects (placement rules of other systems) and their parameters. */
 @Command(
         name = "dialects",
         description = {
-            "Lists the rules of other systems by which keys can be placed, and where each was"
-                    + " proved. A document names one as"
-                    + " placement: { dialect: NAME }, a command line as --placement NAME.",
-            "With NAME it shows one: its parameters with their values, and the fields that its nodes need."
+            "List the supported placement rules of other systems.",
+            "Each rule, or dialect, is listed with how it was verified. With NAME, shows that dialect's"
+                    + " parameters and node fields. To use a dialect, write placement: { dialect: NAME } in a"
+                    + " topology document or pass --placement NAME."
         },
         footer = {
             "  clockwise dialects",
@@ -37,21 +37,22 @@ public final class DialectsCommand extends ReportCommand {
     @Override
     public Integer call() {
         if (name == null) {
-            print(() -> DialectsText.list(terminal), out -> new DialectsJson(out).all());
+            print(() -> DialectsText.printAll(terminal), out -> new DialectsJson(out).writeAll());
         } else {
-            Dialect dialect = named(name);
-            print(() -> DialectsText.show(dialect, terminal), out -> new DialectsJson(out).dialect(dialect));
+            Dialect dialect = requireDialect(name);
+            print(
+                    () -> DialectsText.printDetails(dialect, terminal),
+                    out -> new DialectsJson(out).writeDialect(dialect));
         }
-        return Exit.FINE;
+        return ExitCodes.OK;
     }
 
-    private static Dialect named(String name) {
+    private static Dialect requireDialect(String name) {
         return Dialects.named(name)
-                .orElseThrow(() -> new Fault("there is no dialect \"" + name
-                        + "\": "
-                        + NearNames.remedy(
+                .orElseThrow(() -> new CliException("unknown dialect \"" + name + "\": "
+                        + NameSuggestions.suggest(
                                 name,
                                 Dialects.all().stream().map(Dialect::name).toList(),
-                                "name one of those that clockwise dialects lists")));
+                                "run clockwise dialects for a list")));
     }
 }

@@ -8,7 +8,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
 import java.util.Locale;
 
-/** Dialects as one JSON document. */
+/** Renders dialects as JSON. */
 final class DialectsJson {
 
     private final Json json;
@@ -17,35 +17,35 @@ final class DialectsJson {
         this.json = json;
     }
 
-    /** Writes all dialects, and the rules that are not offered. */
-    void all() {
-        json.objects("dialects", Dialects.all(), this::dialect);
+    /** Writes all dialects and the list of unsupported systems. */
+    void writeAll() {
+        json.objects("dialects", Dialects.all(), this::writeDialect);
         json.objects(
                 "refused",
                 Dialects.refused(),
-                refused -> json.text("system", refused.system()).text("reason", refused.reason()));
+                unsupported -> json.text("system", unsupported.system()).text("reason", unsupported.reason()));
     }
 
-    void dialect(Dialect dialect) {
+    void writeDialect(Dialect dialect) {
         json.text("name", dialect.name())
                 .text("system", dialect.system())
                 .text("places", dialect.words())
                 .text("proof", dialect.proof().name().toLowerCase(Locale.ROOT))
-                .array("parameters", dialect.parameters(), this::parameter)
-                .array("attributes", dialect.attributes(), this::attribute)
+                .array("parameters", dialect.parameters(), this::writeParameter)
+                .array("attributes", dialect.attributes(), this::writeAttribute)
                 .text("points", TopologyDocument.pointField(dialect.rule()).orElse(null));
     }
 
-    private void parameter(Parameter parameter) {
-        boolean word = !parameter.choices().isEmpty();
+    private void writeParameter(Parameter parameter) {
+        boolean isChoice = !parameter.choices().isEmpty();
         json.object(() -> json.text("name", parameter.name())
                 .text("words", parameter.words())
-                .text("type", word ? "choice" : parameter.isNumber() ? "integer" : "text")
+                .text("type", isChoice ? "choice" : parameter.isNumber() ? "integer" : "text")
                 .text("standard", parameter.standard())
                 .array("choices", parameter.choices(), json::text));
     }
 
-    private void attribute(Attribute attribute) {
+    private void writeAttribute(Attribute attribute) {
         json.object(() -> json.text("name", attribute.name())
                 .text("words", attribute.words())
                 .flag("required", attribute.required()));

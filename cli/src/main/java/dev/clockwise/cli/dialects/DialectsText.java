@@ -9,76 +9,74 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.Optional;
 
-/** Dialects for people. */
+/** Renders dialects as text. */
 final class DialectsText {
 
     private DialectsText() {}
 
-    /** All of them, then the rules that are none. */
-    static void list(Terminal terminal) {
+    /** Prints a summary of each dialect, followed by the unsupported systems. */
+    static void printAll(Terminal terminal) {
         for (Dialect dialect : Dialects.all()) {
-            head(dialect, terminal);
-            terminal.line();
+            printSummary(dialect, terminal);
+            terminal.println();
         }
-        terminal.line(Styled.bold("Not offered"));
-        for (Dialects.Refused refused : Dialects.refused()) {
-            terminal.line("  " + refused.system());
-            terminal.line("    " + refused.reason());
+        terminal.println(Styled.bold("Not supported"));
+        for (Dialects.Refused unsupported : Dialects.refused()) {
+            terminal.println("  " + unsupported.system());
+            terminal.println("    " + unsupported.reason());
         }
     }
 
-    /** One of them, with all its parameters. */
-    static void show(Dialect dialect, Terminal terminal) {
-        head(dialect, terminal);
-        terminal.line();
-        terminal.line(Styled.bold(dialect.parameters().isEmpty() ? "No parameters" : "Parameters"));
+    /** Prints one dialect with its parameters and node fields. */
+    static void printDetails(Dialect dialect, Terminal terminal) {
+        printSummary(dialect, terminal);
+        terminal.println();
+        terminal.println(Styled.bold(dialect.parameters().isEmpty() ? "No parameters" : "Parameters"));
         for (Parameter parameter : dialect.parameters()) {
-            terminal.line("  " + parameter.name() + ": " + parameter.words());
-            terminal.line("    " + values(parameter));
+            terminal.println("  " + parameter.name() + ": " + parameter.words());
+            terminal.println("    " + describeValues(parameter));
         }
         Optional<String> points = TopologyDocument.pointField(dialect.rule());
-        boolean none = dialect.attributes().isEmpty() && points.isEmpty();
-        terminal.line();
-        terminal.line(Styled.bold(none ? "Nothing is asked of nodes but id and weight" : "Fields of a node"));
-        points.ifPresent(
-                field -> terminal.line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
+        boolean noNodeFields = dialect.attributes().isEmpty() && points.isEmpty();
+        terminal.println();
+        terminal.println(Styled.bold(noNodeFields ? "Nodes need only an id and a weight" : "Node fields"));
+        points.ifPresent(field -> terminal.println(
+                "  " + field + (isRequired(field) ? " (required): " : ": ") + describePointField(field)));
         for (Attribute attribute : dialect.attributes()) {
-            terminal.line(
+            terminal.println(
                     "  " + attribute.name() + (attribute.required() ? " (required): " : ": ") + attribute.words());
         }
-        terminal.line();
-        terminal.line("In a document: placement: { dialect: " + dialect.name() + " }");
+        terminal.println();
+        terminal.println("In a document: placement: { dialect: " + dialect.name() + " }");
     }
 
-    private static void head(Dialect dialect, Terminal terminal) {
-        terminal.line(Styled.bold(dialect.name()));
-        terminal.line("  system  " + dialect.system());
-        terminal.line("  places  " + dialect.words());
-        terminal.line("  proof   " + dialect.proof());
+    private static void printSummary(Dialect dialect, Terminal terminal) {
+        terminal.println(Styled.bold(dialect.name()));
+        terminal.println("  system  " + dialect.system());
+        terminal.println("  places  " + dialect.words());
+        terminal.println("  proof   " + dialect.proof());
     }
 
-    /** The values of a parameter, and the one that it has where it is left out. */
-    static String values(Parameter parameter) {
+    /** Describes a parameter's allowed values and its default. */
+    static String describeValues(Parameter parameter) {
         if (!parameter.choices().isEmpty()) {
             return "one of " + String.join(", ", parameter.choices())
-                    + (parameter.standard().isEmpty()
-                            ? ", or left out"
-                            : "; " + parameter.standard() + " where it is left out");
+                    + (parameter.standard().isEmpty() ? " (optional)" : " (default " + parameter.standard() + ")");
         }
         return parameter.isNumber()
-                ? "an integer from 1; " + parameter.standard() + " where it is left out"
-                : "a text; empty where it is left out";
+                ? "a positive integer (default " + parameter.standard() + ")"
+                : "a string (empty by default)";
     }
 
-    /** Whether each active node must have the field that names its points. */
+    /** Returns whether every active node must set the given point field. */
     static boolean isRequired(String field) {
         return field.equals("tokens");
     }
 
-    /** What nodes write in the field that names their points. */
-    static String points(String field) {
+    /** Describes the node field that lists a node's tokens or slots. */
+    static String describePointField(String field) {
         return isRequired(field)
                 ? "the node's tokens as the system prints them, separated by commas"
-                : "the numbers that the node has, as in 0-90,181";
+                : "the numbers assigned to the node, such as 0-90,181";
     }
 }

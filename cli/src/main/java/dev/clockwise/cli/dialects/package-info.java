@@ -1,8 +1,8 @@
 /**
- * The verb {@code dialects}: list the rules of other systems, or show one.
+ * The {@code dialects} subcommand, which lists the supported placement rules of other systems.
  *
- * <p>The record {@link dev.clockwise.dialect.Dialect} is the report. {@code DialectsText} and {@code DialectsJson} print
- * it. A new dialect needs no change here: it goes into {@link dev.clockwise.dialect}.
+ * <p>{@code DialectsText} and {@code DialectsJson} render {@link dev.clockwise.dialect.Dialect} directly, so a dialect
+ * added to {@link dev.clockwise.dialect} requires no change here.
  */
 @NullMarked
 package dev.clockwise.cli.dialects;

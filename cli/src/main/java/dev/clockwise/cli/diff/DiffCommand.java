@@ -2,15 +2,15 @@ package dev.clockwise.cli.diff;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
@@ -30,46 +30,48 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise diff}: whether two placements are alike, or by how much they differ, and why. */
+/** {@code clockwise diff}: checks whether two topologies assign keys identically, and diagnoses any difference. */
 @Command(
         name = "diff",
         description = {
-            "Proves two placements alike, or prints how many keys differ and why.",
-            "Where they differ it prints the first position and key that do, and the cause: the one change of the nodes,"
-                    + " of a parameter, or of the rule that makes the two alike, found by trying. Nothing is changed."
-                    + " Nodes are the same if their ids, servers or addresses are, however they are spelled."
+            "Check whether two topologies assign every key to the same node.",
+            "If they differ, shows the share of affected keys, the first differing position and key, and"
+                    + " the cause. The cause is found by trying changes to the nodes, parameters and placement"
+                    + " until both sides match. Nodes are matched by id, server or address. Nothing is modified."
         },
         footer = {
             "  clockwise diff examples/sessions.yaml examples/sessions-client.yaml",
             "  clockwise diff before.yaml after.yaml --keys keys.txt",
             "  clockwise diff examples/sessions.yaml --owners client.tsv",
             "",
-            "Exit code 1 where they differ."
+            "Exits with 1 if the two sides differ."
         })
 public final class DiffCommand extends ReportCommand {
 
-    /** How many keys each change is tried with. */
-    private static final int TRIED_KEYS = 2_000;
+    /** Maximum number of keys per key set that are retained for diagnosing the cause. */
+    private static final int MAX_DIAGNOSIS_KEYS = 2_000;
 
-    /** How many bytes these keys may have together. */
-    private static final int TRIED_BYTES = 16 << 20;
+    /** Maximum total size of the retained keys. */
+    private static final int MAX_DIAGNOSIS_BYTES = 16 << 20;
 
-    @Parameters(paramLabel = "LEFT RIGHT", arity = "0..*", description = "Two topology documents; one with --owners.")
-    private List<TopologyName> documents = List.of();
+    @Parameters(
+            paramLabel = "LEFT RIGHT",
+            arity = "0..*",
+            description = "The two topology documents to compare. With --owners, specify only LEFT.")
+    private List<TopologyLocation> documents = List.of();
 
     @Option(
             names = "--owners",
             paramLabel = "FILE",
-            description =
-                    "Instead of RIGHT, the owners that a real program gave: KEY<TAB>OWNER, one a line; - for standard input."
-                            + " If they differ, diff looks for the dialect that gave them.")
-    private @Nullable Path owners;
+            description = "Compare LEFT with the owners recorded from another program, one KEY<TAB>OWNER per"
+                    + " line (- for standard input). If they differ, search for a dialect that matches them.")
+    private @Nullable Path ownersFile;
 
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "Count these keys, one a line (default, where hashes differ: user:0 to user:19999, and if"
-                    + " these agree, keys with other letters and with hash tags).")
+            description = "Compare the keys in this file, one per line. By default, if no exact comparison is"
+                    + " possible, user:0 to user:19999 are used, followed by keys with other characters and hash tags.")
     private @Nullable Path keys;
 
     @Mixin
@@ -81,48 +83,51 @@ public final class DiffCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        int sides = documents.size() + (owners == null ? 0 : 1);
+        int sides = documents.size() + (ownersFile == null ? 0 : 1);
         if (sides != 2 || documents.isEmpty()) {
-            throw new Fault("diff compares two sides (was " + sides + "): name "
-                    + (owners == null
+            throw new CliException("diff requires exactly two inputs (was " + sides + "): specify "
+                    + (ownersFile == null
                             ? "LEFT and RIGHT, or LEFT and --owners FILE"
-                            : "LEFT, for which --owners has RIGHT"));
+                            : "only LEFT, because --owners replaces RIGHT"));
         }
-        if (owners != null && keys != null) {
-            throw new Fault("--owners names its own keys, and --keys was given too: leave --keys out");
+        if (ownersFile != null && keys != null) {
+            throw new CliException("--keys cannot be combined with --owners, which supplies its own keys");
         }
         NamedTopology left = NamedTopology.read(documents.get(0));
-        DiffReport diff = owners == null ? ofDocuments(left) : ofOwners(left, KeySource.of(owners, raw));
+        DiffReport diff = ownersFile == null
+                ? compareDocuments(left)
+                : compareWithRecordedOwners(left, KeySource.of(ownersFile, raw));
         print(new DiffText(diff, terminal)::print, out -> new DiffJson(diff, out).write());
-        return diff.isAlike() ? Exit.FINE : Exit.FOUND;
+        return diff.isIdentical() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 
-    private DiffReport ofDocuments(NamedTopology left) {
+    private DiffReport compareDocuments(NamedTopology left) {
         NamedTopology right = NamedTopology.read(documents.get(1));
         Placement before = TopologyOptions.place(terminal, left.topology());
         Placement after = TopologyOptions.place(terminal, right.topology());
         Difference exact = Difference.isExact(before, after)
-                ? Phase.of(terminal, "comparing", () -> Difference.between(before, after))
+                ? BusyIndicator.run(terminal, "comparing", () -> Difference.between(before, after))
                 : null;
         Sample sample = new Sample(before, after);
         if (keys != null) {
-            KeyLines.ofFile(KeySource.of(keys, raw), terminal, sample);
-            sample.end("");
+            KeyReader.readNonEmpty(KeySource.of(keys, raw), terminal, sample);
+            sample.finishKeySet("");
         } else if (exact == null || !exact.share().isZero()) {
             sample.add(TrialKeys.plain());
-            if (exact == null && sample.isAlike()) {
+            if (exact == null && sample.isIdentical()) {
                 TrialKeys.telling(before, after).forEach(sample::add);
             }
         }
         NodeMatch match = NodeMatch.with(left.topology());
-        DiffReport.Nodes nodes = new DiffReport.Nodes(
+        DiffReport.NodeMapping nodes = new DiffReport.NodeMapping(
                 NodeMatch.with(right.topology()).unmatched(left.topology()),
                 match.unmatched(right.topology()),
                 match.pairs(right.topology()).stream()
                         .filter(NodeMatch.Pair::isByAddress)
                         .toList());
-        boolean alike = exact == null ? sample.isAlike() : exact.share().isZero();
-        Diagnosis diagnosis = alike ? null : cause(() -> Diagnosis.of(left.topology(), right.topology(), sample.kept));
+        boolean identical = exact == null ? sample.isIdentical() : exact.share().isZero();
+        Diagnosis diagnosis =
+                identical ? null : diagnose(() -> Diagnosis.of(left.topology(), right.topology(), sample.retainedKeys));
         return new DiffReport(
                 side(left), side(right), nodes, before.keyHash().space(), exact, sample.counted, diagnosis);
     }
@@ -133,37 +138,37 @@ public final class DiffCommand extends ReportCommand {
                 named.name(), topology.rule().type(), topology.nodes().size(), Diagnosis.hashedById(topology));
     }
 
-    private DiffReport ofOwners(NamedTopology left, KeySource source) {
+    private DiffReport compareWithRecordedOwners(NamedTopology left, KeySource source) {
         Placement placement = TopologyOptions.place(terminal, left.topology());
         RecordedOwners recorded = RecordedOwners.read(source, placement, terminal);
-        KeyDifference counted = recorded.counted();
+        KeyDifference counted = recorded.difference();
         Diagnosis diagnosis = counted.different() == 0
                 ? null
-                : cause(() -> Diagnosis.of(left.topology(), recorded.keys(), recorded.owners()));
+                : diagnose(() -> Diagnosis.of(left.topology(), recorded.keys(), recorded.owners()));
         String name =
                 source.isStandardInput() ? StandardInput.NAME : source.file().toString();
         return new DiffReport(
                 side(left),
-                new DiffReport.Side(name, null, recorded.nodes(), List.of()),
-                recorded.matched(),
+                new DiffReport.Side(name, null, recorded.nodeCount(), List.of()),
+                recorded.nodeMapping(),
                 placement.keyHash().space(),
                 null,
                 List.of(new DiffReport.KeyCount("", counted)),
                 diagnosis);
     }
 
-    private Diagnosis cause(Supplier<Diagnosis> search) {
-        return Phase.of(terminal, "looking for the cause", search);
+    private Diagnosis diagnose(Supplier<Diagnosis> search) {
+        return BusyIndicator.run(terminal, "looking for the cause", search);
     }
 
-    /** Counts keys, and keeps the first of each kind for trying changes. */
-    private static final class Sample implements KeyLines.Sink {
+    /** Compares the owners of keys, and retains the first keys of each key set for diagnosis. */
+    private static final class Sample implements KeyReader.Sink {
         private final Placement left;
         private final Placement right;
         private final List<DiffReport.KeyCount> counted = new ArrayList<>();
-        private final List<byte[]> kept = new ArrayList<>();
+        private final List<byte[]> retainedKeys = new ArrayList<>();
         private KeyDifference current;
-        private long keptBytes;
+        private long retainedBytes;
 
         Sample(Placement left, Placement right) {
             this.left = left;
@@ -172,27 +177,27 @@ public final class DiffCommand extends ReportCommand {
         }
 
         void add(TrialKeys keys) {
-            keys.keys().forEach(key -> key(key, 0, key.length));
-            end(keys.first() + " to " + keys.last());
+            keys.keys().forEach(key -> accept(key, 0, key.length));
+            finishKeySet(keys.first() + " to " + keys.last());
         }
 
         @Override
-        public void key(byte[] bytes, int offset, int length) {
-            if (current.keys() < TRIED_KEYS && keptBytes < TRIED_BYTES) {
-                keptBytes += length;
-                kept.add(Arrays.copyOfRange(bytes, offset, offset + length));
+        public void accept(byte[] bytes, int offset, int length) {
+            if (current.keys() < MAX_DIAGNOSIS_KEYS && retainedBytes < MAX_DIAGNOSIS_BYTES) {
+                retainedBytes += length;
+                retainedKeys.add(Arrays.copyOfRange(bytes, offset, offset + length));
             }
             current.add(bytes, offset, length);
         }
 
-        /** Ends the keys of one kind. */
-        void end(String words) {
-            counted.add(new DiffReport.KeyCount(words, current));
+        /** Records the counts for the current key set and starts a new one. */
+        void finishKeySet(String description) {
+            counted.add(new DiffReport.KeyCount(description, current));
             current = new KeyDifference(left, right::owner);
         }
 
-        boolean isAlike() {
-            return counted.stream().allMatch(each -> each.counter().different() == 0);
+        boolean isIdentical() {
+            return counted.stream().allMatch(keySet -> keySet.counter().different() == 0);
         }
     }
 }

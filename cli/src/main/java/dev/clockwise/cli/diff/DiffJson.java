@@ -8,7 +8,7 @@ import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.KeyDifference;
 import dev.clockwise.topology.json.Json;
 
-/** A difference as one JSON document. */
+/** Renders a {@link DiffReport} as JSON. */
 final class DiffJson {
 
     private final DiffReport diff;
@@ -20,9 +20,9 @@ final class DiffJson {
     }
 
     void write() {
-        json.flag("alike", diff.isAlike());
-        side("left", diff.left());
-        side("right", diff.right());
+        json.flag("alike", diff.isIdentical());
+        writeSide("left", diff.left());
+        writeSide("right", diff.right());
         json.array("onlyLeft", diff.nodes().onlyLeft(), node -> json.text(node.id()));
         json.array("onlyRight", diff.nodes().onlyRight(), node -> json.text(node.id()));
         json.objects(
@@ -30,19 +30,19 @@ final class DiffJson {
                 diff.nodes().byAddress(),
                 pair -> json.text("left", pair.matched().id())
                         .text("right", pair.other().id()));
-        json.objectOrNull("exact", diff.exact(), this::exact);
-        keys();
-        json.objectOrNull("diagnosis", diff.diagnosis(), this::diagnosis);
+        json.objectOrNull("exact", diff.exact(), this::writeExact);
+        writeKeyCounts();
+        json.objectOrNull("diagnosis", diff.diagnosis(), this::writeDiagnosis);
     }
 
-    private void side(String name, DiffReport.Side side) {
+    private void writeSide(String name, DiffReport.Side side) {
         json.object(name, () -> {
             json.text("name", side.name()).text("rule", side.rule()).number("nodes", side.nodes());
             json.array("hashedById", side.hashedById(), node -> json.text(node.id()));
         });
     }
 
-    private void exact(Difference exact) {
+    private void writeExact(Difference exact) {
         json.share(exact.share());
         json.text("method", Method.EXACT.toString());
         exact.first()
@@ -55,18 +55,18 @@ final class DiffJson {
                                 .node("right", first.right())));
     }
 
-    private void keys() {
+    private void writeKeyCounts() {
         if (diff.keys().isEmpty()) {
-            json.nothing("keys");
+            json.nullField("keys");
             return;
         }
         json.object("keys", () -> {
             json.number("keys", diff.countedKeys()).number("different", diff.differentKeys());
-            diff.firstKey().ifPresent(this::first);
+            diff.firstKey().ifPresent(this::writeFirstKey);
         });
     }
 
-    private void first(KeyDifference.FirstKey first) {
+    private void writeFirstKey(KeyDifference.FirstKey first) {
         json.object(
                 "first",
                 () -> json.key(first.key(), 0, first.key().length)
@@ -74,9 +74,9 @@ final class DiffJson {
                         .node("right", first.right()));
     }
 
-    private void diagnosis(Diagnosis diagnosis) {
+    private void writeDiagnosis(Diagnosis diagnosis) {
         json.flag("whole", diagnosis.isWhole());
-        json.objects("causes", diagnosis.causes(), this::cause);
+        json.objects("causes", diagnosis.causes(), this::writeCause);
         diagnosis
                 .setting()
                 .ifPresent(setting -> json.object(
@@ -84,11 +84,11 @@ final class DiffJson {
                         () -> json.text("side", setting.side().toString())
                                 .text("parameter", setting.name())
                                 .text("value", setting.wanted())));
-        json.objects("parts", diagnosis.parts(), this::cause);
+        json.objects("parts", diagnosis.parts(), this::writeCause);
         json.flag("differentKinds", diagnosis.isOfDifferentKinds());
     }
 
-    private void cause(Cause cause) {
+    private void writeCause(Cause cause) {
         Change change = cause.change();
         json.text("aspect", change.aspect().toString())
                 .text("name", change.name())

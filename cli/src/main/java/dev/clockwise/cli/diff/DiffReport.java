@@ -12,53 +12,53 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code clockwise diff} found.
+ * The results of {@code clockwise diff}.
  *
- * @param left what is on the left
- * @param right what is on the right
- * @param nodes which node is which
- * @param space the space of the positions on the left
- * @param exact the difference over the whole space; null if the two do not share it
- * @param keys the difference over keys; empty if none were counted
- * @param diagnosis why they differ; null if they are alike
+ * @param left the first input
+ * @param right the second input
+ * @param nodes how the nodes of the two sides correspond
+ * @param space the hash space of the left side
+ * @param exact the difference over the whole hash space; null if it cannot be computed exactly
+ * @param keys the differences counted on key sets; empty if no keys were counted
+ * @param diagnosis why the sides differ; null if they are identical
  */
 record DiffReport(
         Side left,
         Side right,
-        Nodes nodes,
+        NodeMapping nodes,
         Space space,
         @Nullable Difference exact,
         List<KeyCount> keys,
         @Nullable Diagnosis diagnosis) {
 
     /**
-     * One of the two sides.
+     * One input of the comparison.
      *
-     * @param name its name
-     * @param rule the name of its rule; null for recorded owners
-     * @param nodes how many nodes it has
-     * @param hashedById nodes whose id is hashed although they have an address
+     * @param name its display name
+     * @param rule its placement type; null for recorded owners
+     * @param nodes its number of nodes
+     * @param hashedById the nodes that are hashed by id even though they have an address
      */
     record Side(String name, @Nullable String rule, int nodes, List<Node> hashedById) {}
 
     /**
-     * Which node on the right is which on the left.
+     * The nodes that could not be matched by id.
      *
-     * @param onlyLeft nodes that the right lacks; empty for recorded owners
-     * @param onlyRight nodes that the left lacks
+     * @param onlyLeft nodes missing on the right; empty for recorded owners
+     * @param onlyRight nodes missing on the left
      * @param byAddress nodes that have the same address but different ids
      */
-    record Nodes(List<Node> onlyLeft, List<Node> onlyRight, List<NodeMatch.Pair> byAddress) {}
+    record NodeMapping(List<Node> onlyLeft, List<Node> onlyRight, List<NodeMatch.Pair> byAddress) {}
 
     /**
-     * One set of keys that was counted.
+     * The result of comparing one set of keys.
      *
-     * @param words which keys; empty for those that the user gave
-     * @param counter how many there are, and which of them differ
+     * @param description a description of the generated keys; empty for user-supplied keys
+     * @param counter the total and differing key counts
      */
-    record KeyCount(String words, KeyDifference counter) {}
+    record KeyCount(String description, KeyDifference counter) {}
 
-    boolean isAlike() {
+    boolean isIdentical() {
         return diagnosis == null;
     }
 

@@ -3,103 +3,106 @@ package dev.clockwise.cli.diff;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeySource;
-import dev.clockwise.cli.keys.OwnerLines;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.keys.OwnerFileReader;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.KeyDifference;
 import dev.clockwise.difference.NodeMatch;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Owners that some program gave, compared with a placement as they are read. Memory does not grow with the keys. */
+/** Reads key owners recorded from another program and compares them with a placement, in bounded memory. */
 final class RecordedOwners {
 
-    /** How many keys are kept for trying changes, and how many bytes they may have together. */
-    private static final int KEPT_KEYS = 10_000;
+    /** Maximum number of keys retained for diagnosing a difference. */
+    private static final int MAX_RETAINED_KEYS = 10_000;
 
-    private static final int KEPT_BYTES = 16 << 20;
+    private static final int MAX_RETAINED_BYTES = 16 << 20;
 
-    /** The most owners that are no node of the topology. */
-    private static final int MOST_UNMATCHED = 10_000;
+    /** Maximum number of distinct owners that match no node in the topology. */
+    private static final int MAX_UNMATCHED_OWNERS = 10_000;
 
     private final String name;
     private final NodeMatch match;
-    private final KeyDifference counted;
+    private final KeyDifference difference;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<String> owners = new ArrayList<>();
-    private final Map<String, Node> known = new LinkedHashMap<>();
+    private final Map<String, Node> nodesByOwnerName = new LinkedHashMap<>();
     private final List<Node> unmatched = new ArrayList<>();
     private final List<NodeMatch.Pair> byAddress = new ArrayList<>();
-    private long keptBytes;
-    private Node current = Node.NONE;
+    private long retainedBytes;
+    private Node currentOwner = Node.NONE;
 
     private RecordedOwners(String name, Placement placement) {
         this.name = name;
         this.match = NodeMatch.with(placement.topology());
-        this.counted = new KeyDifference(placement, (bytes, offset, length) -> current);
+        this.difference = new KeyDifference(placement, (bytes, offset, length) -> currentOwner);
     }
 
     static RecordedOwners read(KeySource source, Placement placement, Terminal terminal) {
-        RecordedOwners recorded = new RecordedOwners(source.name(OwnerLines.KIND), placement);
-        OwnerLines.read(source, terminal, id -> placement.topology().node(id).isPresent(), recorded::add);
+        RecordedOwners recorded = new RecordedOwners(source.name(OwnerFileReader.INPUT_KIND), placement);
+        OwnerFileReader.read(
+                source, terminal, id -> placement.topology().node(id).isPresent(), recorded::add);
         if (recorded.keys.isEmpty()) {
-            throw new Fault(recorded.name + " holds no owners: write a key, a tab and its owner on each line");
+            throw new CliException(
+                    recorded.name + " contains no owners: each line must have a key, a tab and the key's owner");
         }
         return recorded;
     }
 
     private void add(byte[] key, String owner) {
-        current = known.computeIfAbsent(owner, this::node);
-        counted.add(key, 0, key.length);
-        if (keys.size() < KEPT_KEYS && keptBytes < KEPT_BYTES) {
-            keptBytes += key.length;
+        currentOwner = nodesByOwnerName.computeIfAbsent(owner, this::resolveOwner);
+        difference.add(key, 0, key.length);
+        if (keys.size() < MAX_RETAINED_KEYS && retainedBytes < MAX_RETAINED_BYTES) {
+            retainedBytes += key.length;
             keys.add(key);
-            owners.add(current.id());
+            owners.add(currentOwner.id());
         }
     }
 
-    /** An owner under the id that it has in the topology. */
-    private Node node(String id) {
+    /** Maps a recorded owner name to the matching topology node, or records it as unmatched. */
+    private Node resolveOwner(String id) {
         Node owner = Node.of(id);
         Optional<NodeMatch.Pair> pair = match.of(owner);
         if (pair.isPresent()) {
             pair.filter(NodeMatch.Pair::isByAddress).ifPresent(byAddress::add);
             return Node.of(pair.get().matched().id());
         }
-        if (unmatched.size() == MOST_UNMATCHED) {
-            throw new Fault(name + " must name at most " + Wording.count(MOST_UNMATCHED)
-                    + " owners that are not in the topology (has more): put the key first and its owner second");
+        if (unmatched.size() == MAX_UNMATCHED_OWNERS) {
+            throw new CliException(
+                    name + " has more than " + Formatting.count(MAX_UNMATCHED_OWNERS)
+                            + " owners that are not in the topology: check that each line has the key first and its owner second");
         }
         unmatched.add(owner);
         return owner;
     }
 
-    /** All keys, counted. */
-    KeyDifference counted() {
-        return counted;
+    /** Returns the comparison over all keys. */
+    KeyDifference difference() {
+        return difference;
     }
 
-    /** The first keys. */
+    /** Returns the keys retained for diagnosis. */
     List<byte[]> keys() {
         return keys;
     }
 
-    /** The owners of the first keys. */
+    /** Returns the recorded owners of the retained keys. */
     List<String> owners() {
         return owners;
     }
 
-    /** How many different nodes own keys. */
-    int nodes() {
-        return (int) known.values().stream().map(Node::id).distinct().count();
+    /** Returns the number of distinct owners. */
+    int nodeCount() {
+        return (int) nodesByOwnerName.values().stream().map(Node::id).distinct().count();
     }
 
-    /** The owners that are no node of the topology, and those that are one by an address. */
-    DiffReport.Nodes matched() {
-        return new DiffReport.Nodes(List.of(), unmatched, byAddress);
+    /** Returns the owners that match no topology node, and those that match only by address. */
+    DiffReport.NodeMapping nodeMapping() {
+        return new DiffReport.NodeMapping(List.of(), unmatched, byAddress);
     }
 }

@@ -1,8 +1,8 @@
 /**
- * The verb {@code diff}: do two sides give each key the same node, and why not?
+ * The {@code diff} subcommand, which checks whether two inputs assign every key to the same node.
  *
- * <p>{@code DiffCommand} reads two topologies, or one and {@code RecordedOwners}. It asks {@link
- * dev.clockwise.difference} and makes a {@code DiffReport}. {@code DiffText} and {@code DiffJson} print the report.
+ * <p>{@code DiffCommand} reads two topologies, or one topology and {@code RecordedOwners}, and compares them using
+ * {@link dev.clockwise.difference}. {@code DiffText} and {@code DiffJson} render the {@code DiffReport}.
  */
 @NullMarked
 package dev.clockwise.cli.diff;

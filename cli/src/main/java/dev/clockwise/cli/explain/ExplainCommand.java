@@ -2,12 +2,12 @@ package dev.clockwise.cli.explain;
 
 import dev.clockwise.Explanation;
 import dev.clockwise.Placement;
-import dev.clockwise.cli.keys.Arguments;
+import dev.clockwise.cli.keys.KeyArguments;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.ExplanationJson;
@@ -16,17 +16,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise explain}: the whole way from a key to its copies. */
+/** {@code clockwise explain}: shows each step of a key lookup. */
 @Command(
         name = "explain",
-        description =
-                "Explains each step from a key to its replicas: hash, position, point, walk, replicas, node state, epoch.",
+        description = "Show step by step how a key is mapped to its nodes.",
         footer = {
             "  clockwise explain --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise explain -t examples/three-zones.yaml -n 3 user:42",
             "  clockwise explain -t examples/home-grown-ring.yaml --at 0x1000",
             "",
-            "Exit code 1 where the key has no owner, because no node has a weight above 0."
+            "Exits with 1 if the key has no owner because no node has a weight above 0."
         })
 public final class ExplainCommand extends ReportCommand {
 
@@ -36,10 +35,12 @@ public final class ExplainCommand extends ReportCommand {
     @Mixin
     private CopiesOption copies = new CopiesOption();
 
-    @Option(names = "--at", description = "The argument is a position (decimal or 0x hexadecimal) instead of a key.")
-    private boolean position;
+    @Option(
+            names = "--at",
+            description = "Treat the argument as a hash position (decimal, or hexadecimal with 0x) instead of a key.")
+    private boolean isPosition;
 
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "The key to look up.")
     private String key = "";
 
     public ExplainCommand(Terminal terminal) {
@@ -50,23 +51,24 @@ public final class ExplainCommand extends ReportCommand {
     public Integer call() {
         NamedTopology named = topology.read(terminal);
         Placement placement = TopologyOptions.place(terminal, named.topology());
-        int listed = copies.orReplicasOf(named.topology());
-        Explanation explanation = explain(placement, listed);
-        Holders holders = Holders.of(
-                named.revision(), stored -> explain(placement, stored).owners());
-        print(() -> new ExplainText(terminal).print(named.name(), explanation, holders), out -> {
+        int nodeCount = copies.orReplicasOf(named.topology());
+        Explanation explanation = explain(placement, nodeCount);
+        KeyReplicaSet replicaSet = KeyReplicaSet.of(
+                named.revision(),
+                replicationFactor -> explain(placement, replicationFactor).owners());
+        print(() -> new ExplainText(terminal).print(named.name(), explanation, replicaSet), out -> {
             ExplanationJson.write(out, explanation);
-            out.objectOrNull("replication", holders, present -> present.write(out));
+            out.objectOrNull("replication", replicaSet, present -> present.write(out));
         });
         if (!named.revision().replicationFits()) {
-            terminal.warn("warning: " + SyncState.MISFIT);
+            terminal.warn("warning: " + ReplicationStatus.MISMATCH_MESSAGE);
         }
-        return explanation.owners().isEmpty() ? Exit.FOUND : Exit.FINE;
+        return explanation.owners().isEmpty() ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
-    private Explanation explain(Placement placement, int listed) {
-        return position
-                ? placement.explainAt(Arguments.position(placement, key), listed)
-                : placement.explain(Arguments.bytes(key), listed);
+    private Explanation explain(Placement placement, int nodeCount) {
+        return isPosition
+                ? placement.explainAt(KeyArguments.parsePosition(placement, key), nodeCount)
+                : placement.explain(KeyArguments.bytes(key), nodeCount);
     }
 }

@@ -7,20 +7,20 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.hash.HashedPart;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.json.PublicAddress;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.json.RedactedAddress;
+import dev.clockwise.topology.text.Formatting;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Prints an {@link Explanation} for people. */
+/** Renders an {@link Explanation} as text. */
 final class ExplainText {
 
     private final Terminal terminal;
@@ -29,81 +29,86 @@ final class ExplainText {
         this.terminal = terminal;
     }
 
-    void print(String name, Explanation explanation, @Nullable Holders holders) {
-        Topology asked = explanation.topology();
+    void print(String name, Explanation explanation, @Nullable KeyReplicaSet replicaSet) {
+        Topology topology = explanation.topology();
         Space space = explanation.keyHash().space();
         byte[] bytes = explanation.key();
         byte[] digest = explanation.digest();
         if (bytes != null) {
-            row(
+            printRow(
                     "key",
-                    "\"" + Wording.key(bytes, 0, bytes.length) + "\", " + Wording.plural(bytes.length, "byte") + ": "
-                            + hex(bytes, " "));
+                    "\"" + Formatting.key(bytes, 0, bytes.length) + "\", " + Formatting.plural(bytes.length, "byte")
+                            + ": " + hex(bytes, " "));
         }
         if (bytes != null && digest != null) {
-            printPart(explanation.keyHash(), bytes);
-            row("hash", explanation.keyHash().function() + " = " + hex(digest, ""));
+            printHashedPart(explanation.keyHash(), bytes);
+            printRow("hash", explanation.keyHash().function() + " = " + hex(digest, ""));
         }
         Position position = explanation.position();
         if (position != null) {
-            Share way = Share.of(position.toBigInteger(), space.size());
-            row(
+            Share fractionOfRing = Share.of(position.toBigInteger(), space.size());
+            printRow(
                     "position",
-                    space.format(position) + " in a space of " + space + ", " + way.toPercent(2) + " of the way round");
+                    space.format(position) + " in a space of " + space + ", " + fractionOfRing.toPercent(2)
+                            + " of the way around");
         }
-        row("rule", "it belongs to " + explanation.rule());
-        int widest = explanation.walk().stream()
-                .mapToInt(step -> Wording.id(step.node()).length())
+        printRow("rule", "the key belongs to " + explanation.rule());
+        int idWidth = explanation.walk().stream()
+                .mapToInt(step -> Formatting.id(step.node()).length())
                 .max()
                 .orElse(0);
         for (int i = 0; i < explanation.walk().size(); i++) {
-            row(i == 0 ? "walk" : "", step(explanation, explanation.walk().get(i), Math.min(widest, 40)));
+            printRow(
+                    i == 0 ? "walk" : "",
+                    formatStep(explanation, explanation.walk().get(i), Math.min(idWidth, 40)));
         }
         PreferenceList owners = explanation.owners();
         if (owners.isEmpty()) {
-            row("copies", Styled.warning("no owner: no node has a weight above 0"));
+            printRow("copies", Styled.warning("no owner: no node has a weight above 0"));
         }
         for (int i = 0; i < owners.size(); i++) {
-            row(i == 0 ? "copies" : "", (i + 1) + ". " + describe(owners.get(i)));
+            printRow(i == 0 ? "copies" : "", (i + 1) + ". " + describe(owners.get(i)));
         }
         if (owners.isDegraded() && !owners.isEmpty()) {
-            row(
+            printRow(
                     "",
-                    Styled.warning("degraded: " + owners.requested() + " copies were asked for, "
-                            + Wording.plural(owners.size(), "node") + " in " + Wording.plural(owners.zones(), "zone")
-                            + " were found"));
+                    Styled.warning("degraded: " + owners.requested() + " copies were requested, but only "
+                            + Formatting.plural(owners.size(), "node") + " in "
+                            + Formatting.plural(owners.zones(), "zone") + " could be used"));
         }
-        if (holders != null) {
-            printHolders(holders);
+        if (replicaSet != null) {
+            printReplicaSet(replicaSet);
         }
-        row("nodes", nodeStates(asked));
-        row("topology", name + ", epoch " + asked.epoch() + ", " + asked.rule().type());
-        row("", "placement " + asked.placementFingerprint() + ", document " + asked.documentFingerprint());
+        printRow("nodes", nodeStates(topology));
+        printRow(
+                "topology",
+                name + ", epoch " + topology.epoch() + ", " + topology.rule().type());
+        printRow("", "placement " + topology.placementFingerprint() + ", document " + topology.documentFingerprint());
     }
 
-    private void printHolders(Holders holders) {
-        Member primary = holders.primary().orElse(null);
-        row(
+    private void printReplicaSet(KeyReplicaSet replicaSet) {
+        Member primary = replicaSet.primary().orElse(null);
+        printRow(
                 "primary",
                 primary == null
                         ? Styled.warning("none, because no copy of this key is in sync: see clockwise topology show")
-                        : primary.id() + ", " + SyncState.of(primary));
-        for (Member member : holders.members()) {
+                        : primary.id() + ", " + ReplicationStatus.describe(primary));
+        for (Member member : replicaSet.members()) {
             if (!member.equals(primary)) {
-                String text = member.id() + ", " + SyncState.of(member);
-                row("replica", member.isInSync() ? text : Styled.warning(text));
+                String text = member.id() + ", " + ReplicationStatus.describe(member);
+                printRow("replica", member.isInSync() ? text : Styled.warning(text));
             }
         }
     }
 
-    /** Which bytes of the key were hashed, where the rule has a hash tag. */
-    private void printPart(PositionHash hash, byte[] key) {
+    /** Prints which bytes of the key were hashed, if the placement uses hash tags or tag prefixes. */
+    private void printHashedPart(PositionHash hash, byte[] key) {
         int prefix = hash.tagPrefixLength(key, 0, key.length);
         if (prefix > 0) {
-            row(
+            printRow(
                     "hashed",
-                    "\"" + Wording.key(key, 0, prefix)
-                            + "\" (a tag prefix: all keys that begin with it stay together)");
+                    "\"" + Formatting.key(key, 0, prefix)
+                            + "\" (tag prefix: all keys with this prefix go to the same node)");
             return;
         }
         if (hash.tag() == null) {
@@ -112,25 +117,27 @@ final class ExplainText {
         HashedPart part = hash.hashedPart(key, 0, key.length);
         int last = part.offset() + part.length() - 1;
         String range = part.length() == 1 ? "byte " + last : "bytes " + part.offset() + " to " + last;
-        row(
+        printRow(
                 "hashed",
                 part.length() == key.length
-                        ? "the whole key, which has no part in the hash tag " + hash.tag()
-                        : "\"" + Wording.key(key, part.offset(), part.length()) + "\" (" + range + ", hash tag "
+                        ? "the whole key, because it has no hash tag " + hash.tag()
+                        : "\"" + Formatting.key(key, part.offset(), part.length()) + "\" (" + range + ", hash tag "
                                 + hash.tag() + ")");
     }
 
-    private void row(String name, Object text) {
-        terminal.line(Styled.dim(String.format(Locale.ROOT, "%-10s", name)), text);
+    private void printRow(String name, Object text) {
+        terminal.println(Styled.dim(String.format(Locale.ROOT, "%-10s", name)), text);
     }
 
-    private static String step(Explanation explanation, Explanation.Step step, int width) {
+    private static String formatStep(Explanation explanation, Explanation.Step step, int width) {
         StringBuilder text = new StringBuilder();
         if (step.position() != null) {
             text.append(explanation.keyHash().space().format(step.position())).append("  ");
         }
-        String id = Wording.id(step.node());
-        text.append(id).append(" ".repeat(Math.max(0, width - id.length()) + 2)).append(words(step.verdict()));
+        String id = Formatting.id(step.node());
+        text.append(id)
+                .append(" ".repeat(Math.max(0, width - id.length()) + 2))
+                .append(describeVerdict(step.verdict()));
         text.append("  (").append(step.name()).append(')');
         if (!step.beaten().isEmpty()) {
             text.append(" wins the tie against ").append(String.join(", ", step.beaten()));
@@ -138,33 +145,33 @@ final class ExplainText {
         return text.toString();
     }
 
-    private static String words(Explanation.Verdict verdict) {
+    private static String describeVerdict(Explanation.Verdict verdict) {
         return switch (verdict) {
             case OWNER -> "owner";
             case COPY -> "copy";
-            case SAME_NODE -> "skipped: seen before";
-            case SAME_ZONE -> "skipped: its zone comes again after the others";
+            case SAME_NODE -> "skipped: node already visited";
+            case SAME_ZONE -> "skipped: zone already used, so other zones come first";
         };
     }
 
     private static String describe(Node node) {
         String zone = node.zone() == null ? "" : ", zone " + node.zone();
-        String shown = PublicAddress.of(node);
-        String address = shown == null ? "" : ", " + shown;
-        return Wording.id(node) + " (weight " + node.weight().toPlainString() + zone + address + ")";
+        String publicAddress = RedactedAddress.of(node);
+        String address = publicAddress == null ? "" : ", " + publicAddress;
+        return Formatting.id(node) + " (weight " + node.weight().toPlainString() + zone + address + ")";
     }
 
-    private static String nodeStates(Topology asked) {
-        List<String> drained = asked.nodes().stream()
+    private static String nodeStates(Topology topology) {
+        List<String> drained = topology.nodes().stream()
                 .filter(node -> !node.isActive())
-                .map(Wording::id)
+                .map(Formatting::id)
                 .toList();
-        String active = asked.nodes().size() - drained.size() + " active";
+        String active = topology.nodes().size() - drained.size() + " active";
         return drained.isEmpty() ? active : active + ", " + drained.size() + " drained: " + String.join(", ", drained);
     }
 
     private static String hex(byte[] bytes, String delimiter) {
-        int shown = Math.min(bytes.length, 64);
-        return HexFormat.ofDelimiter(delimiter).formatHex(bytes, 0, shown) + (shown < bytes.length ? " …" : "");
+        int length = Math.min(bytes.length, 64);
+        return HexFormat.ofDelimiter(delimiter).formatHex(bytes, 0, length) + (length < bytes.length ? " …" : "");
     }
 }

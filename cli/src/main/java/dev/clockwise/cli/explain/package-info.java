@@ -1,7 +1,7 @@
 /**
- * The verb {@code explain}. Its report is the library's {@link dev.clockwise.Explanation}. {@code ExplainCommand} asks for
- * it, and {@code ExplainText} prints it. The JSON is written by {@code ExplanationJson} in the module {@code topology},
- * because the router's admin gives the same answer.
+ * The {@code explain} subcommand. {@code ExplainCommand} obtains an {@link dev.clockwise.Explanation} and
+ * {@code ExplainText} renders it. JSON output comes from {@code ExplanationJson} in the {@code topology} module, which
+ * the router's admin API also uses.
  */
 @NullMarked
 package dev.clockwise.cli.explain;

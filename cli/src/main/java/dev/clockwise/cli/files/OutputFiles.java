@@ -1,6 +1,6 @@
 package dev.clockwise.cli.files;
 
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -15,78 +15,81 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The files that a command writes: all of them, or none where anything is wrong. Not thread-safe. */
+/**
+ * The output files of one command. No file is replaced until all have been written and {@link #commit} is called. Not
+ * thread-safe.
+ */
 public final class OutputFiles implements AutoCloseable {
 
-    private final Map<String, FileTarget> targets = new LinkedHashMap<>();
+    private final Map<String, AtomicOutputFile> writers = new LinkedHashMap<>();
 
     /**
-     * Opens drafts of the files that were asked for.
+     * Opens a writer for each requested file.
      *
-     * @param inputs the files that are read, which are not to be written over
-     * @param asked the file of each option; null where it was not given
-     * @param secret the options whose files may hold passwords or keys
+     * @param inputs the command's input files, which must not be overwritten
+     * @param filesByOption the output file for each option; null values are skipped
+     * @param secretOptions the options whose files may contain passwords or keys
      */
-    public OutputFiles(List<Path> inputs, Map<String, @Nullable Path> asked, List<String> secret) {
-        List<Path> taken = new ArrayList<>(inputs);
-        asked.forEach((option, file) -> {
+    public OutputFiles(List<Path> inputs, Map<String, @Nullable Path> filesByOption, List<String> secretOptions) {
+        List<Path> usedPaths = new ArrayList<>(inputs);
+        filesByOption.forEach((option, file) -> {
             if (file != null) {
-                if (taken.stream().anyMatch(other -> isSame(other, file))) {
-                    throw new Fault(option + " names " + file
-                            + ", which is read or written as something else: name another file; nothing was written");
+                if (usedPaths.stream().anyMatch(other -> isSameFile(other, file))) {
+                    throw new CliException(option + " file " + file
+                            + " is already used as an input or output: specify a different file; nothing was written");
                 }
-                taken.add(file);
+                usedPaths.add(file);
             }
         });
         try {
-            asked.forEach((option, file) -> {
+            filesByOption.forEach((option, file) -> {
                 if (file != null) {
-                    targets.put(option, new FileTarget(file, secret.contains(option)));
+                    writers.put(option, new AtomicOutputFile(file, secretOptions.contains(option)));
                 }
             });
-        } catch (Fault e) {
+        } catch (CliException e) {
             close();
             throw e;
         }
     }
 
-    /** Writes a topology to the file that an option names, unless that is one of the inputs. */
+    /** Writes a topology to {@code file}. Fails if that file is one of the inputs. */
     public static void writeTopology(List<Path> inputs, String option, Path file, Revision revision) {
         try (OutputFiles files = new OutputFiles(inputs, Map.of(option, file), List.of(option))) {
-            Objects.requireNonNull(files.of(option)).write(TopologyDocument.write(revision, formatOf(file)));
+            Objects.requireNonNull(files.writerFor(option)).write(TopologyDocument.write(revision, formatOf(file)));
             files.commit();
         }
     }
 
-    /** Whether both name one regular file, or one that is not there yet. */
-    public static boolean isSame(Path a, Path b) {
+    /** Returns whether both paths refer to the same regular file, which need not exist yet. */
+    public static boolean isSameFile(Path a, Path b) {
         try {
-            boolean plain = !Files.exists(b) || Files.isRegularFile(b);
-            return plain
+            boolean isRegularOrMissing = !Files.exists(b) || Files.isRegularFile(b);
+            return isRegularOrMissing
                     && (a.toAbsolutePath().normalize().equals(b.toAbsolutePath().normalize())
                             || (Files.exists(a) && Files.exists(b) && Files.isSameFile(a, b)));
         } catch (IOException e) {
-            return false; // opening it will fail with the cause
+            return false; // the error is reported when the file is opened
         }
     }
 
-    /** JSON if the name ends in {@code .json}, else YAML. */
+    /** Returns JSON if the file name ends in {@code .json}, and YAML otherwise. */
     public static DocumentFormat formatOf(Path file) {
         return file.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? DocumentFormat.JSON : DocumentFormat.YAML;
     }
 
-    /** The draft of an option's file; null where it was not asked for. */
-    public @Nullable FileTarget of(String option) {
-        return targets.get(option);
+    /** Returns the writer for an option's file, or null if the option was not given. */
+    public @Nullable AtomicOutputFile writerFor(String option) {
+        return writers.get(option);
     }
 
-    /** Puts every file in its place. */
+    /** Commits all files. */
     public void commit() {
-        targets.values().forEach(FileTarget::commit);
+        writers.values().forEach(AtomicOutputFile::commit);
     }
 
     @Override
     public void close() {
-        targets.values().forEach(FileTarget::close);
+        writers.values().forEach(AtomicOutputFile::close);
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Writing files. A {@code FileTarget} appears whole or not at all. {@code OutputFiles} holds all targets of one command,
- * and refuses to overwrite an input. A new file that may hold passwords or keys has mode 0600.
- * {@code CommentedCopy} saves the comments of a topology file before it is rewritten.
+ * File output. {@code AtomicOutputFile} writes one file atomically. {@code OutputFiles} groups the outputs of a command
+ * and prevents them from overwriting an input. New files that may contain passwords or keys get mode 0600.
+ * {@code CommentBackup} backs up a commented topology file before it is rewritten.
  */
 @NullMarked
 package dev.clockwise.cli.files;

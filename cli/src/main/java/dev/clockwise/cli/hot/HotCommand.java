@@ -3,7 +3,7 @@ package dev.clockwise.cli.hot;
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.cli.load.RouterLoad;
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
@@ -13,21 +13,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise hot}: the busiest keys of running routers. */
+/** {@code clockwise hot}: shows the most accessed keys on running routers. */
 @Command(
         name = "hot",
         description = {
-            "Asks running routers for their busiest keys, and says what helps against the hot ones.",
-            "A key is hot in a router from 1,000 commands a second, or from 100 and a tenth of that router's load. The"
-                    + " figures of several routers are added up. ASKED/S is what clients ask of a node's keys, and SENT/S"
-                    + " what reaches the node."
+            "Show the busiest keys on running routers and suggest remedies.",
+            "A router considers a key hot at 1,000 commands per second, or at 100 per second if that is"
+                    + " at least 10 percent of its load. Rates from several routers are summed. ASKED/S is the"
+                    + " rate of client commands for a node's keys, and SENT/S is the rate that reaches the node."
         },
         footer = {
             "  clockwise hot",
             "  clockwise hot --watch",
             "  clockwise hot --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit code 1 where a key is hot; 2 where a router could not be asked."
+            "Exits with 1 if a key is hot, and with 2 if a router could not be queried."
         })
 public final class HotCommand implements Callable<Integer> {
 
@@ -39,7 +39,7 @@ public final class HotCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Print a report every two seconds, until Ctrl-C.")
     private boolean watch;
 
-    @Option(names = "--json", description = "Print JSON, one report a line.")
+    @Option(names = "--json", description = "Print JSON, one report per line.")
     private boolean json;
 
     public HotCommand(Terminal terminal) {
@@ -48,21 +48,21 @@ public final class HotCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<RouterLoad> before = admins.ask();
+        List<RouterLoad> previous = admins.fetchLoad();
         while (true) {
-            TimeUnit.SECONDS.sleep(watch ? 2 : 1); // SENT/S is the difference of two answers
-            List<RouterLoad> now = admins.ask();
-            HotReport report = HotReport.of(before, now);
+            TimeUnit.SECONDS.sleep(watch ? 2 : 1); // SENT/S is computed from two consecutive samples
+            List<RouterLoad> current = admins.fetchLoad();
+            HotReport report = HotReport.of(previous, current);
             if (!watch) {
-                terminal.printEvenUnread(() -> print(report));
-                return report.hot().isEmpty() ? Exit.FINE : Exit.FOUND;
+                terminal.printIgnoringBrokenPipe(() -> print(report));
+                return report.hot().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
             }
             print(report);
             if (!json) {
-                terminal.line();
+                terminal.println();
             }
             terminal.out().flush();
-            before = now;
+            previous = current;
         }
     }
 

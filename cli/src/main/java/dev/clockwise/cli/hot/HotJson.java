@@ -5,7 +5,7 @@ import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.topology.json.Json;
 import java.time.Instant;
 
-/** Writes a {@link HotReport} for programs, in the words of {@code /hot}. Stateless. */
+/** Renders a {@link HotReport} as JSON, with the same field names as the {@code /hot} admin endpoint. */
 final class HotJson {
 
     private HotJson() {}
@@ -32,7 +32,7 @@ final class HotJson {
                 .number("commandsPerSecond", key.commands())
                 .number("readsPerSecond", key.reads())
                 .number("writesPerSecond", key.writes())
-                .number("partOfNode", key.partOfNode())
+                .number("partOfNode", key.shareOfNodeLoad())
                 .text("hotSince", since == null ? null : since.toString())
                 .text("remedy", key.remedy())
                 .flag("cached", key.cached());

@@ -3,63 +3,67 @@ package dev.clockwise.cli.hot;
 import dev.clockwise.cli.load.BusyKey;
 import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.List;
 
-/** Prints a {@link HotReport} for people. Stateless. */
+/** Renders a {@link HotReport} as text. */
 final class HotText {
 
     private HotText() {}
 
     static void print(HotReport report, Terminal terminal) {
         List<BusyKey> hot = report.hot();
-        terminal.line(
-                Styled.bold(hot.isEmpty() ? "no hot key" : Wording.plural(hot.size(), "hot key")),
-                " in " + Wording.plural(report.routers(), "router") + " (sampled over ten seconds; SENT/S is counted)");
+        terminal.println(
+                Styled.bold(hot.isEmpty() ? "no hot keys" : Formatting.plural(hot.size(), "hot key")),
+                " on " + Formatting.plural(report.routers(), "router") + " (sampled over 10 seconds; SENT/S is exact)");
         if (!report.keys().isEmpty()) {
-            terminal.line();
-            keys(report).print(terminal);
+            terminal.println();
+            keyTable(report).print(terminal);
         }
-        terminal.line();
-        Table nodes = new Table("NODE", ">ASKED/S", ">SENT/S");
-        report.nodes().forEach(node -> nodes.row(node.id(), rate(node.commands()), rate(node.sent())));
+        terminal.println();
+        TextTable nodes = new TextTable("NODE", ">ASKED/S", ">SENT/S");
+        report.nodes().forEach(node -> nodes.addRow(node.id(), formatRate(node.commands()), formatRate(node.sent())));
         nodes.print(terminal);
         if (!hot.isEmpty()) {
-            terminal.line();
+            terminal.println();
         }
-        hot.forEach(key -> terminal.line(Styled.bold(key.shown()), ": " + remedy(key)));
+        hot.forEach(key -> terminal.println(Styled.bold(key.displayName()), ": " + remedy(key)));
     }
 
-    private static Table keys(HotReport report) {
-        Table table = new Table("KEY", "NODE", ">READS/S", ">WRITES/S", ">OF NODE", "HOT SINCE");
+    private static TextTable keyTable(HotReport report) {
+        TextTable table = new TextTable("KEY", "NODE", ">READS/S", ">WRITES/S", ">OF NODE", "HOT SINCE");
         for (BusyKey key : report.keys()) {
             Instant since = key.hotSince();
-            table.row(
-                    key.shown(),
+            table.addRow(
+                    key.displayName(),
                     key.node(),
-                    rate(key.reads()),
-                    rate(key.writes()),
-                    Wording.percent(key.partOfNode()),
+                    formatRate(key.reads()),
+                    formatRate(key.writes()),
+                    Formatting.percent(key.shareOfNodeLoad()),
                     since == null ? "-" : since.toString());
         }
-        boolean hidden = report.keys().stream().anyMatch(key -> key.name() == null);
-        return table.note(
-                hidden ? "# is a digest: hotKeys.names of the server document, or up --show-keys, shows names" : "");
+        boolean namesHidden = report.keys().stream().anyMatch(key -> key.name() == null);
+        return table.addNote(
+                namesHidden
+                        ? "# marks a key digest: to show key names, use up --show-keys or hotKeys.names in the"
+                                + " server document"
+                        : "");
     }
 
     private static String remedy(BusyKey key) {
         if (key.remedy().equals(BusyKey.SUB_KEYS)) {
-            return "written often, or read in ways that are not cached, such as by quorum; spread it over sub-keys in the application";
+            return "frequent writes or uncacheable reads (such as quorum reads); split it into several keys in"
+                    + " the application";
         }
         return key.cached()
-                ? "mostly read; the near cache answers it"
-                : "mostly read; the near cache can answer it (up --near-cache, or nearCache: {})";
+                ? "mostly reads; served from the near cache"
+                : "mostly reads; the near cache can serve it (up --near-cache, or nearCache: {})";
     }
 
-    private static String rate(double rate) {
-        return Wording.count(Math.round(rate));
+    private static String formatRate(double rate) {
+        return Formatting.count(Math.round(rate));
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The verb {@code hot}. {@code AdminOption} asks routers, and each answer is a {@code RouterLoad}. {@code HotReport} adds them
- * up, and {@code HotText} or {@code HotJson} prints it.
+ * The {@code hot} subcommand. {@code AdminOption} fetches a {@code RouterLoad} from each router, {@code HotReport}
+ * aggregates them, and {@code HotText} or {@code HotJson} renders the result.
  */
 @NullMarked
 package dev.clockwise.cli.hot;

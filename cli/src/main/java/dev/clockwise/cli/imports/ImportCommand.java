@@ -1,11 +1,11 @@
 package dev.clockwise.cli.imports;
 
 import dev.clockwise.Topology;
-import dev.clockwise.cli.files.FileTarget;
+import dev.clockwise.cli.files.AtomicOutputFile;
 import dev.clockwise.cli.files.OutputFiles;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.imports.Configuration;
 import dev.clockwise.imports.Format;
@@ -15,7 +15,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,49 +30,50 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise import}: the topology that the configuration of another system describes. */
+/** {@code clockwise import}: converts another system's configuration to a topology document. */
 @Command(
         name = "import",
         description = {
-            "Reads a configuration of another system and prints the topology document of a pool in it: its servers,"
-                    + " and the"
-                    + " rule by which that system gives them keys.",
-            "What the document does not say is reported on standard error, line by line: what was left out, and why."
+            "Convert another system's configuration to a topology.",
+            "The topology contains the servers of one pool and the rule by which that system assigns"
+                    + " keys to them. Settings that cannot be imported are reported on standard error, with their"
+                    + " line numbers."
         },
         footer = {
             "  clockwise import examples/twemproxy.yml --pool sessions --out sessions.yaml",
             "  redis-cli cluster nodes | clockwise import - --out cluster.yaml",
             "",
-            "The exit code is 1 after a warning: keys may not be found where the running system has them."
+            "Exits with 1 after a warning, which means that the topology may place keys differently from"
+                    + " the running system."
         })
 public final class ImportCommand implements Callable<Integer> {
 
     private static final Map<String, String> REMOVED_FORMATS = Map.of(
-            "jedis", "write a topology with the dialect jedis3, see clockwise dialects jedis3",
-            "libmemcached", "write a topology with a libmemcached dialect, see clockwise dialects",
-            "redis-shards", "import what redis-cli cluster nodes prints");
+            "jedis", "write a topology with the jedis3 dialect (see clockwise dialects jedis3)",
+            "libmemcached", "write a topology with a libmemcached dialect (see clockwise dialects)",
+            "redis-shards", "import the output of redis-cli cluster nodes instead");
 
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "FILE", arity = "1", description = "The configuration; - for standard input.")
+    @Parameters(paramLabel = "FILE", arity = "1", description = "The configuration file (- for standard input).")
     private Path file = Path.of("-");
 
     @Option(
             names = "--format",
             paramLabel = "NAME",
-            description = "Its form, where that is not seen by its content: twemproxy, nginx, haproxy, redis-nodes, …")
+            description = "Input format, if it cannot be detected: twemproxy, nginx, haproxy, redis-nodes, …")
     private @Nullable String format;
 
-    @Option(names = "--pool", paramLabel = "NAME", description = "The pool, where there are several.")
-    private @Nullable String pool;
+    @Option(names = "--pool", paramLabel = "NAME", description = "The pool to import, if there are several.")
+    private @Nullable String poolName;
 
-    @Option(names = "--all", description = "Every pool that places keys by a hash, each in a file of --out.")
+    @Option(names = "--all", description = "Import every hash-based pool into its own file in the --out directory.")
     private boolean all;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "The file for the document, or the folder with --all; else it is printed.")
+            description = "Output file, or output directory with --all (default: standard output).")
     private @Nullable Path out;
 
     private boolean warned;
@@ -83,91 +84,94 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (all && pool != null) {
-            throw new Fault("--all and --pool both say which pools: give one of them");
+        if (all && poolName != null) {
+            throw new CliException("--all and --pool are mutually exclusive");
         }
         if (all && out == null) {
-            throw new Fault("--all writes a file for each pool: name their folder with --out DIR");
+            throw new CliException("--all writes one file per pool: specify a directory with --out DIR");
         }
-        byte[] content = content();
-        Configuration configuration = Phase.of(terminal, "reading the configuration", () -> parse(content));
+        byte[] content = readInput();
+        Configuration configuration = BusyIndicator.run(terminal, "reading the configuration", () -> parse(content));
         List<Pool> pools = configuration.pools();
         if (pools.isEmpty()) {
-            throw new Fault(configuration.name() + " describes no pool of servers: name another file");
+            throw new CliException(configuration.name() + " does not define any server pool");
         }
-        List<Pool> chosen = chosen(configuration, pools);
+        List<Pool> selected = selectPools(configuration, pools);
         Map<Pool, String> documents = new LinkedHashMap<>();
-        for (Pool each : chosen) {
-            documents.put(each, Phase.of(terminal, "placing the servers", () -> document(configuration, each)));
+        for (Pool pool : selected) {
+            documents.put(
+                    pool, BusyIndicator.run(terminal, "building the topology", () -> toDocument(configuration, pool)));
         }
         write(configuration, documents);
-        if (pool == null) {
-            reportOthers(configuration, pools);
+        if (poolName == null) {
+            reportSkippedPools(configuration, pools);
         }
-        chosen.forEach(each -> each.remarks().forEach(remark -> report(configuration, remark)));
-        return warned ? Exit.FOUND : Exit.FINE;
+        selected.forEach(pool -> pool.remarks().forEach(remark -> report(configuration, remark)));
+        return warned ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
-    private byte[] content() {
+    private byte[] readInput() {
         if (!file.toString().equals("-")) {
             return DocumentFile.read(file);
         }
         try {
             byte[] bytes = terminal.in().readNBytes(TopologyDocument.MAX_BYTES + 1);
             if (bytes.length > TopologyDocument.MAX_BYTES) {
-                throw new Fault("standard input must be at most " + TopologyDocument.MAX_BYTES + " bytes (was more)");
+                throw new CliException("standard input exceeds the limit of " + TopologyDocument.MAX_BYTES + " bytes");
             }
             return bytes;
         } catch (IOException e) {
-            throw new Fault("standard input could not be read (" + e.getMessage() + ")", e);
+            throw new CliException("standard input could not be read (" + e.getMessage() + ")", e);
         }
     }
 
     private Configuration parse(byte[] content) {
         String name = file.toString().equals("-") ? "standard input" : file.toString();
-        String given = format;
-        if (given != null) {
-            return Configuration.parse(content, name, Format.named(given).orElseThrow(() -> unknownFormat(given)));
+        String formatName = format;
+        if (formatName != null) {
+            return Configuration.parse(
+                    content, name, Format.named(formatName).orElseThrow(() -> unknownFormat(formatName)));
         }
         return Configuration.parse(content, name)
                 .orElseThrow(() -> new DocumentException(
-                        name,
-                        "looks like no configuration that is known: name its form with --format, one of "
-                                + Format.names()));
+                        name, "unrecognized configuration format: set --format to one of " + Format.names()));
     }
 
-    private static Fault unknownFormat(String given) {
-        String replacement = REMOVED_FORMATS.get(given);
-        return new Fault(
+    private static CliException unknownFormat(String formatName) {
+        String replacement = REMOVED_FORMATS.get(formatName);
+        return new CliException(
                 replacement == null
-                        ? "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"
-                        : "--format " + given + " was removed: " + replacement);
+                        ? "--format must be one of " + Format.names() + " (was " + Formatting.quoted(formatName) + ")"
+                        : "--format " + formatName + " was removed: " + replacement);
     }
 
-    private List<Pool> chosen(Configuration configuration, List<Pool> pools) {
-        if (pool != null) {
-            return List.of(configuration.pool(pool));
+    private List<Pool> selectPools(Configuration configuration, List<Pool> pools) {
+        if (poolName != null) {
+            return List.of(configuration.pool(poolName));
         }
-        List<Pool> placing =
-                pools.stream().filter(each -> each.refusal().isEmpty()).toList();
-        if (placing.isEmpty()) {
-            return List.of(pools.get(0)); // to report why it has no topology
+        List<Pool> importable =
+                pools.stream().filter(pool -> pool.refusal().isEmpty()).toList();
+        if (importable.isEmpty()) {
+            return List.of(pools.get(0)); // importing it fails with the reason
         }
-        if (placing.size() > 1 && !all) {
-            throw new Fault(configuration.name() + " has " + placing.size() + " pools, "
-                    + Wording.list(
-                            placing.stream().map(Pool::name).map(Wording::brief).toList(), 20)
-                    + ": choose one with --pool NAME, or write each with --all --out DIR");
+        if (importable.size() > 1 && !all) {
+            throw new CliException(configuration.name() + " has " + importable.size() + " pools ("
+                    + Formatting.list(
+                            importable.stream()
+                                    .map(Pool::name)
+                                    .map(Formatting::abbreviate)
+                                    .toList(),
+                            20) + "): select one with --pool NAME, or import all with --all --out DIR");
         }
-        return placing;
+        return importable;
     }
 
-    private static String document(Configuration configuration, Pool each) {
-        Topology topology = each.topology();
+    private static String toDocument(Configuration configuration, Pool pool) {
+        Topology topology = pool.topology();
         try {
             return TopologyDocument.write(topology, DocumentFormat.YAML);
         } catch (IllegalArgumentException e) {
-            throw new Fault(configuration.name() + ":" + each.line() + ": " + e.getMessage(), e);
+            throw new CliException(configuration.name() + ":" + pool.line() + ": " + e.getMessage(), e);
         }
     }
 
@@ -178,71 +182,73 @@ public final class ImportCommand implements Callable<Integer> {
             return;
         }
         Map<Path, String> files = new LinkedHashMap<>();
-        documents.forEach((each, document) -> files.put(target(out, each), document));
-        refuse(configuration, files, documents.size());
-        List<FileTarget> targets = new ArrayList<>();
+        documents.forEach((pool, document) -> files.put(target(out, pool), document));
+        validateTargets(configuration, files, documents.size());
+        List<AtomicOutputFile> writers = new ArrayList<>();
         try {
             if (all) {
-                makeFolder(out);
+                createDirectory(out);
             }
             files.forEach((target, document) -> {
-                FileTarget opened = new FileTarget(target, true);
-                targets.add(opened);
-                opened.write(document);
+                AtomicOutputFile writer = new AtomicOutputFile(target, true);
+                writers.add(writer);
+                writer.write(document);
             });
-            targets.forEach(FileTarget::commit);
+            writers.forEach(AtomicOutputFile::commit);
         } finally {
-            targets.forEach(FileTarget::close);
+            writers.forEach(AtomicOutputFile::close);
         }
-        for (Pool each : documents.keySet()) { // on standard error, because --out may name standard output
-            terminal.report("wrote the topology of pool " + each.name() + " to " + target(out, each));
+        for (Pool pool : documents.keySet()) { // use standard error, because --out may be standard output
+            terminal.printErr("wrote the topology of pool " + pool.name() + " to " + target(out, pool));
         }
     }
 
-    private Path target(Path named, Pool each) {
-        return all ? named.resolve(fileName(each)) : named;
+    private Path target(Path output, Pool pool) {
+        return all ? output.resolve(fileName(pool)) : output;
     }
 
-    private void refuse(Configuration configuration, Map<Path, String> files, int pools) {
+    private void validateTargets(Configuration configuration, Map<Path, String> files, int poolCount) {
         long distinct = files.keySet().stream()
-                .map(each -> each.toString().toLowerCase(Locale.ROOT))
+                .map(path -> path.toString().toLowerCase(Locale.ROOT))
                 .distinct()
                 .count();
-        if (distinct < pools) {
-            throw new Fault(
-                    configuration.name() + " has pools whose names are alike but for letters that file names should not"
-                            + " have: write each with --pool NAME --out FILE; nothing was written");
+        if (distinct < poolCount) {
+            throw new CliException(configuration.name()
+                    + " has pools that would get the same file name: import each with --pool NAME --out"
+                    + " FILE; nothing was written");
         }
-        for (Path each : files.keySet()) {
-            if (OutputFiles.isSame(file, each)) {
-                throw new Fault("--out names " + each + ", which is read: name another file; nothing was written");
+        for (Path path : files.keySet()) {
+            if (OutputFiles.isSameFile(file, path)) {
+                throw new CliException("--out would overwrite the input file " + path
+                        + ": specify a different file; nothing was written");
             }
         }
     }
 
-    /** The name of the file of a pool: what is no letter, digit, dot or dash becomes an underscore. */
-    private static String fileName(Pool each) {
-        String plain = each.name().replaceAll("[^A-Za-z0-9._-]", "_").replaceFirst("^\\.", "_");
-        return plain.substring(0, Math.min(200, plain.length())) + ".yaml";
+    /** Returns the file name for a pool, with unsafe characters replaced by underscores. */
+    private static String fileName(Pool pool) {
+        String sanitized = pool.name().replaceAll("[^A-Za-z0-9._-]", "_").replaceFirst("^\\.", "_");
+        return sanitized.substring(0, Math.min(200, sanitized.length())) + ".yaml";
     }
 
-    private static void makeFolder(Path folder) {
+    private static void createDirectory(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new Fault(
-                    "could not make the folder " + folder + " (" + DocumentFile.reason(e) + "): nothing was written",
+            throw new CliException(
+                    "could not create directory " + directory + " (" + DocumentFile.reason(e)
+                            + "): nothing was written",
                     e);
         }
     }
 
-    private void reportOthers(Configuration configuration, List<Pool> pools) {
-        for (Pool each : pools) {
-            String refusal = each.refusal().orElse(null);
-            if (refusal != null) {
+    private void reportSkippedPools(Configuration configuration, List<Pool> pools) {
+        for (Pool pool : pools) {
+            String reason = pool.refusal().orElse(null);
+            if (reason != null) {
                 report(
                         configuration,
-                        new Remark(each.line(), false, "pool " + each.name() + " was left out: " + refusal));
+                        new Remark(pool.line(), false, "pool " + pool.name() + " was skipped: " + reason));
             }
         }
     }
@@ -253,7 +259,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (remark.isWarning()) {
             terminal.warn(line);
         } else {
-            terminal.report(line);
+            terminal.printErr(line);
         }
     }
 }

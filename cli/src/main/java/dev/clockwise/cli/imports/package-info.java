@@ -1,6 +1,6 @@
 /**
- * The verb {@code import}. {@code ImportCommand} chooses the pools, writes their topology documents and prints the
- * remarks. The configurations are read in the module {@code imports}: start at {@link dev.clockwise.imports.Configuration}.
+ * The {@code import} subcommand. {@code ImportCommand} selects pools, writes their topology documents and prints
+ * warnings. The parsers are in the {@code imports} module; see {@link dev.clockwise.imports.Configuration}.
  */
 @NullMarked
 package dev.clockwise.cli.imports;

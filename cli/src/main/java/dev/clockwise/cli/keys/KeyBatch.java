@@ -1,32 +1,31 @@
 package dev.clockwise.cli.keys;
 
 /**
- * Keys that follow each other in a block of lines, for sinks that do better with many at once. Valid during the call
- * only. Not thread-safe.
+ * A reusable view of consecutive keys in a block of lines. Valid only during the callback that receives it. Not
+ * thread-safe.
  */
 public final class KeyBatch {
 
-    /** The most keys of a batch. */
-    public static final int MOST = 1024;
+    public static final int MAX_KEYS = 1024;
 
     private byte[] bytes = new byte[0];
-    /** Where each line starts, and behind them where the next one would. */
-    private final int[] starts = new int[MOST + 1];
+    /** The start offset of each line, plus one extra entry for the start of the following line. */
+    private final int[] starts = new int[MAX_KEYS + 1];
 
-    private final int[] ends = new int[MOST];
+    private final int[] ends = new int[MAX_KEYS];
 
     private int count;
     private int limit;
-    private long block;
+    private long blockNumber;
 
-    /** Takes the lines that start in {@code lines} from {@code start} on, as many as fit; where the next one starts. */
-    int take(KeyBlock lines, int start) {
+    /** Fills the batch with lines starting at offset {@code start}, and returns the offset of the next unread line. */
+    int fill(KeyBlock lines, int start) {
         bytes = lines.bytes();
-        block = lines.number();
+        blockNumber = lines.number();
         starts[0] = start;
         count = Newlines.find(bytes, start, lines.length(), starts);
-        if (count < MOST && starts[count] < lines.length()) {
-            starts[++count] = lines.length() + 1; // as if the last line of all had its newline
+        if (count < MAX_KEYS && starts[count] < lines.length()) {
+            starts[++count] = lines.length() + 1; // treat an unterminated last line as if it ended with a newline
         }
         limit = lines.length();
         for (int i = 0; i < count; i++) {
@@ -35,25 +34,24 @@ public final class KeyBatch {
         return starts[count];
     }
 
-    /** Whether a line is the last of all, and has no newline. */
-    boolean isUnended(int line) {
+    /** Returns whether the line is the last line of the input and lacks a newline. */
+    boolean isUnterminated(int line) {
         return ends[line] == limit;
     }
 
-    /** Makes a range of the bytes a key, in the place of a line that was looked at already. */
-    void set(int key, int from, int to) {
-        starts[key] = from;
-        ends[key] = to;
+    /** Overwrites an already processed entry with the given byte range. Used to filter the batch in place. */
+    void set(int index, int from, int to) {
+        starts[index] = from;
+        ends[index] = to;
     }
 
-    /** Keeps only the first keys. */
-    void cut(int keys) {
-        count = keys;
+    void truncate(int newCount) {
+        count = newCount;
     }
 
-    /** The number of the block that these keys are from; blocks are numbered in the order of the input. */
-    public long block() {
-        return block;
+    /** Returns the sequence number of the input block that contains these keys. */
+    public long blockNumber() {
+        return blockNumber;
     }
 
     public int count() {
@@ -64,11 +62,11 @@ public final class KeyBatch {
         return bytes;
     }
 
-    public int offset(int key) {
-        return starts[key];
+    public int offset(int index) {
+        return starts[index];
     }
 
-    public int length(int key) {
-        return ends[key] - starts[key];
+    public int length(int index) {
+        return ends[index] - starts[index];
     }
 }

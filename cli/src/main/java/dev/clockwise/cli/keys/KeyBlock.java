@@ -4,27 +4,29 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Whole lines, read at once; only the last line of all may lack its newline. Not thread-safe. */
+/** A reusable buffer of complete input lines. Only the last line of the input may lack a newline. Not thread-safe. */
 final class KeyBlock {
 
-    private final int most;
+    private final int maxLineBytes;
     private byte[] bytes;
     private int length;
     private long number;
 
     /**
-     * No lines yet.
+     * Creates an empty block.
      *
-     * @param size how many bytes are read at once
-     * @param most how many bytes a line may have with its newline
+     * @param initialSize the initial buffer size in bytes
+     * @param maxLineBytes the maximum line length, including the newline
      */
-    KeyBlock(int size, int most) {
-        this.most = most;
-        this.bytes = new byte[Math.min(size, most)];
+    KeyBlock(int initialSize, int maxLineBytes) {
+        this.maxLineBytes = maxLineBytes;
+        this.bytes = new byte[Math.min(initialSize, maxLineBytes)];
     }
 
-    /** Empties the block for the lines of the number, of which these bytes are the start. */
-    void start(long blockNumber, byte[] head, int headLength) {
+    /**
+     * Resets the block so that it contains only {@code head}, the partial line carried over from the previous block.
+     */
+    void reset(long blockNumber, byte[] head, int headLength) {
         number = blockNumber;
         if (bytes.length < headLength) {
             bytes = new byte[headLength];
@@ -33,33 +35,36 @@ final class KeyBlock {
         length = headLength;
     }
 
-    /** Whether there is no room for another byte of a line, which is longer than allowed then. */
+    /** Returns whether the buffer has reached the maximum line length. */
     boolean isFull() {
-        return length == most;
+        return length == maxLineBytes;
     }
 
-    /** Reads more behind what is there, into a larger array where needed; how many bytes, or -1 at the end. */
+    /**
+     * Appends bytes from the stream, growing the buffer if needed. Returns the number of bytes read, or -1 at the end
+     * of the stream.
+     */
     int read(InputStream in) throws IOException {
         if (length == bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.min(2 * length, most));
+            bytes = Arrays.copyOf(bytes, Math.min(2 * length, maxLineBytes));
         }
         int read = in.read(bytes, length, bytes.length - length);
         length += Math.max(read, 0);
         return read;
     }
 
-    /** Leaves the lines up to {@code end}. */
-    void cut(int end) {
+    /** Discards the bytes from {@code end} onward. */
+    void truncate(int end) {
         length = end;
     }
 
-    /** Gives every line to {@code sink}, through {@code batch}; how many there are. */
-    long forEach(KeyBatch batch, KeyLines.BatchSink sink) {
+    /** Passes all lines to {@code sink}, reusing {@code batch}, and returns the number of lines. */
+    long forEach(KeyBatch batch, KeyReader.BatchSink sink) {
         long lines = 0;
-        for (int at = 0; at < length; ) {
-            at = batch.take(this, at);
+        for (int offset = 0; offset < length; ) {
+            offset = batch.fill(this, offset);
             lines += batch.count();
-            sink.keys(batch);
+            sink.acceptBatch(batch);
         }
         return lines;
     }

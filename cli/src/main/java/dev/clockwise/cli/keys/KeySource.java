@@ -1,6 +1,6 @@
 package dev.clockwise.cli.keys;
 
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import java.io.IOException;
@@ -10,10 +10,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * A file of keys, and how it is read.
+ * A file of keys and the mode in which to read it.
  *
- * @param file {@code -} for standard input
- * @param raw whether its lines are bytes, and not text that a person saved
+ * @param file the file, or {@code -} for standard input
+ * @param raw whether to read lines as raw bytes, without decoding or normalization
  */
 public record KeySource(Path file, boolean raw) {
 
@@ -29,27 +29,27 @@ public record KeySource(Path file, boolean raw) {
         return file.toString().equals(StandardInput.ARGUMENT);
     }
 
-    /** What messages call it, given the kind of file, such as "key file". */
+    /** Returns the name to use in messages. {@code kind} describes the file, such as "key file". */
     public String name(String kind) {
         return isStandardInput() ? StandardInput.NAME : kind + " " + file;
     }
 
-    /** The size in bytes; 0 if it is not known. */
+    /** Returns the size in bytes, or 0 if unknown. */
     long size() throws IOException {
         return isStandardInput() ? 0 : Files.size(file);
     }
 
     InputStream open(String name, Terminal terminal) throws IOException {
         if (isStandardInput()) {
-            return terminal.in().take("the keys");
+            return terminal.in().claim("the keys");
         }
         if (Files.isDirectory(file)) {
-            throw new Fault(name + " is a directory: name a file with one key a line");
+            throw new CliException(name + " is a directory: specify a file with one key per line");
         }
         try {
             return Files.newInputStream(file);
         } catch (NoSuchFileException e) {
-            throw new Fault(name + " does not exist: name a file with one key a line", e);
+            throw new CliException(name + " does not exist: specify a file with one key per line", e);
         }
     }
 }

@@ -9,62 +9,62 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the blocks of a stream to sinks, each on a thread of its own: whoever is done with a block reads the next. So a
- * sink sees blocks in their order, but not all of them, and there are as many in memory as there are sinks. A single
- * sink works on the calling thread alone and sees everything.
+ * Distributes the blocks of a stream to several sinks, one thread per sink. Each thread reads the next block when it
+ * finishes the previous one, so a sink receives a subset of the blocks in input order and holds one block at a time. A
+ * single sink runs on the calling thread and receives all blocks.
  */
 final class KeyWorkers {
 
     private final BlockReader reader;
     private final int blockSize;
-    private final int mostBytes;
+    private final int maxLineBytes;
     private final AtomicLong lines = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /**
-     * Workers on the blocks of a reader.
+     * Creates workers for the given reader.
      *
-     * @param blockSize how many bytes are read at once
-     * @param mostBytes how many bytes a line may have, its newline included
+     * @param blockSize the read buffer size in bytes
+     * @param maxLineBytes the maximum line length, including the newline
      */
-    KeyWorkers(BlockReader reader, int blockSize, int mostBytes) {
+    KeyWorkers(BlockReader reader, int blockSize, int maxLineBytes) {
         this.reader = reader;
         this.blockSize = blockSize;
-        this.mostBytes = mostBytes;
+        this.maxLineBytes = maxLineBytes;
     }
 
-    /** How many lines the sinks were given so far. */
+    /** Returns the number of lines processed so far. */
     long lines() {
         return lines.get();
     }
 
     /**
-     * Gives every line to one of {@code sinks}, and returns when all threads have ended. What one of them throws ends
-     * the others at their next block, and is thrown here.
+     * Passes each line to one of the sinks and waits for all threads to finish. If a sink throws, the other threads
+     * stop after their current block and the exception is rethrown here.
      */
-    void run(List<? extends KeyLines.BatchSink> sinks) throws IOException {
-        List<Thread> others = new ArrayList<>();
-        for (KeyLines.BatchSink sink : sinks.subList(1, sinks.size())) {
-            Thread thread = new Thread(() -> work(sink), "clockwise-keys-" + others.size());
+    void run(List<? extends KeyReader.BatchSink> sinks) throws IOException {
+        List<Thread> threads = new ArrayList<>();
+        for (KeyReader.BatchSink sink : sinks.subList(1, sinks.size())) {
+            Thread thread = new Thread(() -> work(sink), "clockwise-keys-" + threads.size());
             thread.setDaemon(true);
-            others.add(thread);
+            threads.add(thread);
         }
-        others.forEach(Thread::start);
+        threads.forEach(Thread::start);
         work(sinks.get(0));
-        others.forEach(KeyWorkers::await);
+        threads.forEach(KeyWorkers::joinUninterruptibly);
         Throwable thrown = failure.get();
-        if (thrown instanceof UncheckedIOException unread) {
-            throw unread.getCause();
+        if (thrown instanceof UncheckedIOException ioError) {
+            throw ioError.getCause();
         } else if (thrown instanceof Error error) {
             throw error;
-        } else if (thrown instanceof RuntimeException fault) {
-            throw fault;
+        } else if (thrown instanceof RuntimeException exception) {
+            throw exception;
         }
     }
 
-    private void work(KeyLines.BatchSink sink) {
+    private void work(KeyReader.BatchSink sink) {
         try {
-            KeyBlock block = new KeyBlock(blockSize, mostBytes);
+            KeyBlock block = new KeyBlock(blockSize, maxLineBytes);
             KeyBatch batch = new KeyBatch();
             while (failure.get() == null && reader.read(block)) {
                 lines.addAndGet(block.forEach(batch, sink));
@@ -76,7 +76,7 @@ final class KeyWorkers {
         }
     }
 
-    private static void await(Thread thread) {
+    private static void joinUninterruptibly(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {

@@ -4,54 +4,57 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Finds newlines in bytes. */
+/** Searches byte arrays for newlines, eight bytes at a time. */
 final class Newlines {
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private static final long EACH = 0x0101_0101_0101_0101L;
-    private static final long LOW_BITS = 0x7f * EACH;
+    private static final long ONE_PER_BYTE = 0x0101_0101_0101_0101L;
+    private static final long LOW_BITS = 0x7f * ONE_PER_BYTE;
 
     private Newlines() {}
 
     /**
-     * Writes the places behind newlines in the range to {@code behind}, from its second element on and as many as it
-     * has room for; how many these are.
+     * Stores the offset after each newline in {@code lineStarts}, starting at index 1, until the range ends or the
+     * array is full. Returns the number of offsets stored.
      */
-    static int find(byte[] bytes, int from, int to, int[] behind) {
-        int most = behind.length - 1;
+    static int find(byte[] bytes, int from, int to, int[] lineStarts) {
+        int capacity = lineStarts.length - 1;
         int found = 0;
-        int at = from;
-        for (; at + Long.BYTES <= to; at += Long.BYTES) {
-            long newlines = newlines((long) WORDS.get(bytes, at));
-            while (newlines != 0) {
-                if (found == most) {
+        int index = from;
+        for (; index + Long.BYTES <= to; index += Long.BYTES) {
+            long mask = newlineMask((long) WORDS.get(bytes, index));
+            while (mask != 0) {
+                if (found == capacity) {
                     return found;
                 }
-                behind[++found] = at + (Long.numberOfTrailingZeros(newlines) >>> 3) + 1;
-                newlines &= newlines - 1;
+                lineStarts[++found] = index + (Long.numberOfTrailingZeros(mask) >>> 3) + 1;
+                mask &= mask - 1;
             }
         }
-        for (; at < to && found < most; at++) {
-            if (bytes[at] == '\n') {
-                behind[++found] = at + 1;
+        for (; index < to && found < capacity; index++) {
+            if (bytes[index] == '\n') {
+                lineStarts[++found] = index + 1;
             }
         }
         return found;
     }
 
-    /** The word with the highest bit of each byte that is a newline, and no other bit: no byte carries into the next. */
-    private static long newlines(long word) {
-        long zeroAtNewlines = word ^ ('\n' * EACH);
+    /**
+     * Returns a mask with the high bit set in each byte of {@code word} that is a newline. The addition cannot carry
+     * between bytes, so there are no false positives.
+     */
+    private static long newlineMask(long word) {
+        long zeroAtNewlines = word ^ ('\n' * ONE_PER_BYTE);
         return ~(((zeroAtNewlines & LOW_BITS) + LOW_BITS) | zeroAtNewlines | LOW_BITS);
     }
 
-    /** The place behind the last newline in the range, or {@code from} where there is none. */
-    static int behindLast(byte[] bytes, int from, int to) {
-        int at = to;
-        while (at > from && bytes[at - 1] != '\n') {
-            at--;
+    /** Returns the offset after the last newline in the range, or {@code from} if there is none. */
+    static int afterLast(byte[] bytes, int from, int to) {
+        int index = to;
+        while (index > from && bytes[index - 1] != '\n') {
+            index--;
         }
-        return at;
+        return index;
     }
 }

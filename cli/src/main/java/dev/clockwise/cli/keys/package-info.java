@@ -1,11 +1,11 @@
 /**
- * Reading the user's keys. Verbs call {@code KeyLines} for a file or standard input, and {@code Arguments} for the command
- * line. Behind {@code KeyLines}, a {@code BlockReader} cuts the input into blocks of whole lines ({@code KeyBlock}). {@code
- * KeyWorkers} shares the blocks among threads. The verb gets the keys in a {@code KeyBatch}, as bytes.
+ * Key input. Subcommands use {@code KeyReader} for files and standard input, and {@code KeyArguments} for the command
+ * line. Internally, {@code BlockReader} splits the input into blocks of complete lines, {@code KeyWorkers} distributes
+ * the blocks to threads, and keys are delivered as byte ranges in a {@code KeyBatch}.
  *
- * <p>A {@code KeySource} says where keys come from. Unless it is raw, {@code SavedLines} takes them out of saved text and
- * {@code Doubts} warns of what is ambiguous. {@code Fields} writes keys and ids into tab-separated lines, and
- * {@code OwnerLines} reads such lines back.
+ * <p>Unless the {@code KeySource} is raw, {@code KeyLineFilter} cleans up the lines and {@code InputWarnings} reports
+ * suspicious input. {@code TsvEscaping} escapes keys and ids for tab-separated output, which {@code OwnerFileReader}
+ * can read back.
  */
 @NullMarked
 package dev.clockwise.cli.keys;

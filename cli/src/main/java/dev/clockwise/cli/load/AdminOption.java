@@ -1,12 +1,12 @@
 package dev.clockwise.cli.load;
 
-import dev.clockwise.cli.options.LocalUp;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.options.RouterRegistration;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.ForeignDocument;
 import dev.clockwise.topology.document.Value.Mapping;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -31,155 +31,173 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --admin} and its companions: finds the admins of routers, and queries them. */
+/** The {@code --admin} option and related options. Locates and queries the routers' admin HTTP endpoints. */
 public final class AdminOption {
 
-    private static final String LOCAL = "http://127.0.0.1:7070";
-    private static final String TOKEN = "CLOCKWISE_ADMIN_TOKEN";
-    private static final int PATIENCE_MILLIS = 5000;
-    private static final int MOST_BYTES = 8 << 20;
+    private static final String DEFAULT_URL = "http://127.0.0.1:7070";
+    private static final String TOKEN_VARIABLE = "CLOCKWISE_ADMIN_TOKEN";
+    private static final int TIMEOUT_MILLIS = 5000;
+    private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
     @Option(
             names = "--admin",
             paramLabel = "URL",
             split = ",",
-            description = "The admin of a router, such as " + LOCAL
-                    + "; name each router of the cluster (default: a local clockwise up). The variable " + TOKEN
-                    + " holds their token.")
-    private @Nullable List<String> admins;
+            description = "Admin URL of each router, such as " + DEFAULT_URL + " (default: a local clockwise up). Set "
+                    + TOKEN_VARIABLE + " if the routers require a token.")
+    private @Nullable List<String> adminUrls;
 
-    @Option(names = "--admin-ca", paramLabel = "FILE", description = "Trust admins by these certificates (PEM).")
-    private @Nullable Path authorities;
+    @Option(
+            names = "--admin-ca",
+            paramLabel = "FILE",
+            description = "CA certificates (PEM) for verifying https:// admin URLs.")
+    private @Nullable Path caFile;
 
-    @Option(names = "--cluster", paramLabel = "NAME", description = "Which cluster, if the routers serve several.")
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "The entry of clusters to query, if the routers serve several fleets.")
     private @Nullable String cluster;
 
     private @Nullable List<String> loadUrls;
 
-    /** Whether a router was named. */
+    /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
-        return admins != null;
+        return adminUrls != null;
     }
 
-    /** Returns the admins that were named, or else those of all local routers. */
+    /** Returns the admin URLs from {@code --admin}, defaulting to those of all local routers. */
     public List<String> urls() {
-        List<String> urls = admins != null
-                ? admins
-                : LocalUp.findAdmins().stream().flatMap(List::stream).toList();
+        List<String> urls = adminUrls != null
+                ? adminUrls
+                : RouterRegistration.findAdminUrls().stream()
+                        .flatMap(List::stream)
+                        .toList();
         return urls.isEmpty()
-                ? List.of(LOCAL)
-                : urls.stream().map(AdminOption::url).distinct().toList();
+                ? List.of(DEFAULT_URL)
+                : urls.stream().map(AdminOption::normalizeUrl).distinct().toList();
     }
 
-    /** Returns the load at each router of one topology, in the same order each time. */
-    public List<RouterLoad> ask() {
+    /** Fetches the load from each router. The order is the same on every call. */
+    public List<RouterLoad> fetchLoad() {
         if (loadUrls == null) {
             loadUrls = urls();
-            if (admins == null && LocalUp.findAdmins().size() > 1) {
-                if (!loadUrls.contains(LOCAL)) {
-                    throw new Fault("local routers serve different topologies (" + Wording.list(loadUrls, 5)
-                            + "): name one with --admin");
+            if (adminUrls == null && RouterRegistration.findAdminUrls().size() > 1) {
+                if (!loadUrls.contains(DEFAULT_URL)) {
+                    throw new CliException("the local routers serve different topologies ("
+                            + Formatting.list(loadUrls, 5) + "): select one with --admin");
                 }
-                loadUrls = List.of(LOCAL);
+                loadUrls = List.of(DEFAULT_URL);
             }
         }
         return loadUrls.stream()
-                .map(admin -> get(admin, "/hot?limit=100", (answer, body) -> readLoad(admin, answer)))
+                .map(adminUrl -> get(adminUrl, "/hot?limit=100", (response, body) -> readLoad(adminUrl, response)))
                 .toList();
     }
 
-    private static RouterLoad readLoad(String admin, Mapping answer) {
-        if (!answer.require("the answer", "detect").truth("detect")) {
-            throw new Fault(admin + " does not look for hot keys: remove detect: false from its server document");
+    private static RouterLoad readLoad(String adminUrl, Mapping response) {
+        if (!response.require("the response", "detect").truth("detect")) {
+            throw new CliException(
+                    "hot key detection is disabled on " + adminUrl + ": remove detect: false from its server document");
         }
-        return RouterLoad.of(answer);
+        return RouterLoad.of(response);
     }
 
-    private static String url(String given) {
-        String url = (given.contains("://") ? given : "http://" + given).replaceFirst("/+$", "");
+    private static String normalizeUrl(String argument) {
+        String url = (argument.contains("://") ? argument : "http://" + argument).replaceFirst("/+$", "");
         if (!url.matches("https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:.]+])(:[0-9]{1,5})?(/[\\w./-]*)?")) {
-            throw new Fault("--admin must be a URL without a login or a query: write it as " + LOCAL);
+            throw new CliException(
+                    "--admin must be a URL without credentials or a query string, such as " + DEFAULT_URL);
         }
         return url;
     }
 
-    /** Queries one admin. The reader gets the answer, parsed and as text. */
-    public <T> T get(String admin, String path, BiFunction<Mapping, String, T> reader) {
+    /** Sends a GET request to an admin endpoint. {@code reader} receives the response both parsed and as text. */
+    public <T> T get(String adminUrl, String path, BiFunction<Mapping, String, T> reader) {
         try {
-            HttpURLConnection connection = open(admin, path);
+            HttpURLConnection connection = open(adminUrl, path);
             int status = connection.getResponseCode();
             if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-                throw new Fault(admin + " needs its token: put the right one into the variable " + TOKEN);
+                throw new CliException(
+                        adminUrl + " requires a valid admin token: set the environment variable " + TOKEN_VARIABLE);
             }
             try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-                String body = in == null ? "" : new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
-                return read(admin, status, body, reader);
+                String body = in == null ? "" : new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
+                return parseResponse(adminUrl, status, body, reader);
             }
         } catch (SSLException e) {
-            throw new Fault(
-                    "could not speak TLS with " + admin + " (" + e.getMessage()
-                            + "): check the URL, and name its authority by --admin-ca",
+            throw new CliException(
+                    "TLS connection to " + adminUrl + " failed (" + e.getMessage()
+                            + "): check the URL, and specify the CA certificate with --admin-ca",
                     e);
         } catch (IOException e) {
-            throw new Fault(
-                    "could not ask " + admin + " (" + e.getMessage()
-                            + "): start clockwise up, or name a router by --admin",
+            throw new CliException(
+                    "could not query " + adminUrl + " (" + e.getMessage()
+                            + "): start clockwise up, or specify a router with --admin",
                     e);
         }
     }
 
-    private static <T> T read(String admin, int status, String body, BiFunction<Mapping, String, T> reader) {
+    private static <T> T parseResponse(
+            String adminUrl, int status, String body, BiFunction<Mapping, String, T> reader) {
         try {
-            Mapping answer =
-                    ForeignDocument.parse(body, admin, DocumentFormat.JSON).mapping("the answer");
+            Mapping response =
+                    ForeignDocument.parse(body, adminUrl, DocumentFormat.JSON).mapping("the response");
             if (status != HttpURLConnection.HTTP_OK) {
-                String error = answer.require("the answer", "error").text("error");
+                String error = response.require("the response", "error").text("error");
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-                    throw new Fault(admin + " lacks the route of this verb: check the URL, or upgrade that router");
+                    throw new CliException(
+                            adminUrl
+                                    + " does not have the endpoint that this command uses: check the URL, or upgrade that router");
                 }
-                throw new Fault(admin + " answered " + status + ": "
-                        + Wording.message(error, 300).replace("cluster=NAME", "--cluster NAME"));
+                throw new CliException(adminUrl + " returned status " + status + ": "
+                        + Formatting.message(error, 300).replace("cluster=NAME", "--cluster NAME"));
             }
-            return reader.apply(answer, body);
+            return reader.apply(response, body);
         } catch (DocumentException | DateTimeParseException | NumberFormatException e) {
-            throw new Fault(
-                    admin + " did not answer as a router does (status " + status + "): name the admin's port", e);
+            throw new CliException(
+                    "unexpected response from " + adminUrl + " (status " + status
+                            + "): check that this is a router's admin port",
+                    e);
         }
     }
 
-    private HttpURLConnection open(String admin, String path) throws IOException {
-        URI uri = URI.create(admin
+    private HttpURLConnection open(String adminUrl, String path) throws IOException {
+        URI uri = URI.create(adminUrl
                 + path
                 + (cluster == null
                         ? ""
                         : (path.contains("?") ? "&" : "?") + "cluster="
                                 + URLEncoder.encode(cluster, StandardCharsets.UTF_8)));
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(PATIENCE_MILLIS);
-        connection.setReadTimeout(PATIENCE_MILLIS);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(false);
-        if (authorities != null && connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(trusting(authorities));
+        if (caFile != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(socketFactoryTrusting(caFile));
         }
-        String token = System.getenv().getOrDefault(TOKEN, "").strip();
+        String token = System.getenv().getOrDefault(TOKEN_VARIABLE, "").strip();
         if (!token.isEmpty()) {
             if (!token.matches("[!-~]+")) {
-                throw new Fault(TOKEN + " must be visible ASCII: copy admin.token of the server document");
+                throw new CliException(TOKEN_VARIABLE
+                        + " must contain only visible ASCII characters: copy admin.token from the server document");
             }
-            if (!admin.matches("https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])([:/].*)?")) {
-                throw new Fault("the token must not leave this machine without TLS (was " + admin + "): use https://");
+            if (!adminUrl.matches("https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])([:/].*)?")) {
+                throw new CliException("cannot send the admin token to a remote host without TLS (was " + adminUrl
+                        + "): use https://");
             }
             connection.setRequestProperty("Authorization", "Bearer " + token);
         }
         return connection;
     }
 
-    private static SSLSocketFactory trusting(Path file) {
+    private static SSLSocketFactory socketFactoryTrusting(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("ca-" + store.size(), each);
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
@@ -187,7 +205,7 @@ public final class AdminOption {
             context.init(null, trust.getTrustManagers(), null);
             return context.getSocketFactory();
         } catch (IOException | GeneralSecurityException e) {
-            throw new Fault(file + " holds no certificates: name a file in PEM that this user may read", e);
+            throw new CliException("could not load certificates from " + file + ": specify a readable PEM file", e);
         }
     }
 }

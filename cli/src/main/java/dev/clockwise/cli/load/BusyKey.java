@@ -1,16 +1,16 @@
 package dev.clockwise.cli.load;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the busiest keys, in one router or in several. Rates are commands a second.
+ * A frequently accessed key, as reported by one or more routers. Rates are in commands per second.
  *
- * @param name its bytes, or their start; null where names are hidden
- * @param length that of the whole name; 0 where names are hidden
- * @param hotSince null unless a router finds it hot
- * @param cached whether a near cache answers it
+ * @param name the key bytes, possibly truncated; null if key names are hidden
+ * @param length the full key length; 0 if key names are hidden
+ * @param hotSince when the key became hot; null if no router considers it hot
+ * @param cached whether the key is served from a near cache
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record BusyKey(
@@ -20,7 +20,7 @@ public record BusyKey(
         String node,
         double reads,
         double writes,
-        double partOfNode,
+        double shareOfNodeLoad,
         @Nullable Instant hotSince,
         String remedy,
         boolean cached) {
@@ -32,8 +32,8 @@ public record BusyKey(
         return reads + writes;
     }
 
-    /** Its name or its digest, escaped for people. */
-    public String shown() {
-        return name == null ? "#" + digest : Wording.key(name, 0, name.length) + (length > name.length ? "…" : "");
+    /** Returns the escaped key name, or the digest if the name is hidden. */
+    public String displayName() {
+        return name == null ? "#" + digest : Formatting.key(name, 0, name.length) + (length > name.length ? "…" : "");
     }
 }

@@ -10,73 +10,76 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The figures of several routers, added up.
+ * Node and key load, aggregated over several routers.
  *
- * @param routers how many were asked
- * @param keys the ten busiest and all that are hot, the busiest first
+ * @param routers the number of routers queried
+ * @param keys the ten busiest keys plus all hot keys, busiest first
  */
 public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
 
-    private static final int BUSIEST = 10;
+    private static final int TOP_KEYS = 10;
 
     /**
-     * The load of a node, in commands a second.
+     * The load of a node, in commands per second.
      *
-     * @param commands what clients ask of its keys, from samples
-     * @param sent what went to it between two answers, counted
+     * @param commands the sampled rate of client commands for the node's keys
+     * @param sent the exact rate of requests sent to the node
      */
     public record NodeLoad(String id, double commands, double sent) {}
 
-    /** Both lists have an answer of each router, in the same order. */
-    public static HotReport of(List<RouterLoad> before, List<RouterLoad> now) {
+    /** Builds a report from two samples. Both lists must have one entry per router, in the same order. */
+    public static HotReport of(List<RouterLoad> before, List<RouterLoad> after) {
         Map<String, NodeLoad> nodes = new LinkedHashMap<>();
-        for (int i = 0; i < now.size(); i++) {
+        for (int i = 0; i < after.size(); i++) {
             RouterLoad first = before.get(i);
-            RouterLoad last = now.get(i);
+            RouterLoad last = after.get(i);
             last.rates()
                     .forEach((id, rate) -> nodes.merge(
                             id,
-                            new NodeLoad(id, rate, sent(id, first, last)),
+                            new NodeLoad(id, rate, sentRate(id, first, last)),
                             (a, b) -> new NodeLoad(id, a.commands() + b.commands(), a.sent() + b.sent())));
         }
-        List<BusyKey> keys = now.stream()
+        List<BusyKey> keys = after.stream()
                 .flatMap(router -> router.keys().stream())
                 .map(BusyKey::digest)
                 .distinct()
-                .map(digest -> sum(digest, now))
+                .map(digest -> aggregate(digest, after))
                 .sorted(Comparator.comparingDouble(BusyKey::commands).reversed())
                 .toList();
         return new HotReport(
-                now.size(),
+                after.size(),
                 List.copyOf(nodes.values()),
                 IntStream.range(0, keys.size())
-                        .filter(i -> i < BUSIEST || keys.get(i).hotSince() != null)
+                        .filter(i -> i < TOP_KEYS || keys.get(i).hotSince() != null)
                         .mapToObj(keys::get)
                         .toList());
     }
 
-    private static double sent(String node, RouterLoad first, RouterLoad last) {
-        double calls = last.sent().getOrDefault(node, 0.0) - first.sent().getOrDefault(node, 0.0);
+    private static double sentRate(String node, RouterLoad first, RouterLoad last) {
+        double requests = last.sent().getOrDefault(node, 0.0) - first.sent().getOrDefault(node, 0.0);
         long millis = Duration.between(first.time(), last.time()).toMillis();
-        return calls <= 0 || millis <= 0 ? 0 : 1000 * calls / millis;
+        return requests <= 0 || millis <= 0 ? 0 : 1000 * requests / millis;
     }
 
     private static Stream<BusyKey> find(String digest, RouterLoad router) {
         return router.keys().stream().filter(key -> key.digest().equals(digest));
     }
 
-    /** The key is hot if a router finds it so. If one sees many writes, no cache helps. */
-    private static BusyKey sum(String digest, List<RouterLoad> routers) {
-        List<BusyKey> seen =
+    /**
+     * Aggregates one key over all routers. The key is hot if it is hot on any router. If any router recommends
+     * splitting it, that takes precedence over caching.
+     */
+    private static BusyKey aggregate(String digest, List<RouterLoad> routers) {
+        List<BusyKey> reports =
                 routers.stream().flatMap(router -> find(digest, router)).toList();
         BusyKey named =
-                seen.stream().filter(key -> key.name() != null).findFirst().orElse(seen.get(0));
-        double reads = seen.stream().mapToDouble(BusyKey::reads).sum();
-        double writes = seen.stream().mapToDouble(BusyKey::writes).sum();
-        double atNode =
-                routers.stream().mapToDouble(router -> atNode(named, router)).sum();
-        List<String> remedies = seen.stream().map(BusyKey::remedy).toList();
-        Instant since = seen.stream()
+                reports.stream().filter(key -> key.name() != null).findFirst().orElse(reports.get(0));
+        double reads = reports.stream().mapToDouble(BusyKey::reads).sum();
+        double writes = reports.stream().mapToDouble(BusyKey::writes).sum();
+        double nodeRate =
+                routers.stream().mapToDouble(router -> nodeRate(named, router)).sum();
+        List<String> remedies = reports.stream().map(BusyKey::remedy).toList();
+        Instant since = reports.stream()
                 .flatMap(key -> Stream.ofNullable(key.hotSince()))
                 .min(Comparator.naturalOrder())
                 .orElse(null);
@@ -87,20 +90,20 @@ public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
                 named.node(),
                 reads,
                 writes,
-                atNode == 0 ? 0 : Math.min(1, (reads + writes) / atNode),
+                nodeRate == 0 ? 0 : Math.min(1, (reads + writes) / nodeRate),
                 since,
                 Stream.of(BusyKey.SUB_KEYS, BusyKey.NEAR_CACHE)
                         .filter(remedies::contains)
                         .findFirst()
                         .orElse(named.remedy()),
-                seen.stream().anyMatch(BusyKey::cached));
+                reports.stream().anyMatch(BusyKey::cached));
     }
 
-    /** The load of a key's node in one router, over the time in which that router has measured the key. */
-    private static double atNode(BusyKey key, RouterLoad router) {
+    /** Returns the load of the key's node on one router, over the same period in which that router measured the key. */
+    private static double nodeRate(BusyKey key, RouterLoad router) {
         return find(key.digest(), router)
-                .filter(own -> own.partOfNode() > 0)
-                .mapToDouble(own -> own.commands() / own.partOfNode())
+                .filter(reported -> reported.shareOfNodeLoad() > 0)
+                .mapToDouble(reported -> reported.commands() / reported.shareOfNodeLoad())
                 .findFirst()
                 .orElse(router.rates().getOrDefault(key.node(), 0.0));
     }

@@ -5,25 +5,28 @@ import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import java.util.List;
 
-/** Reads the fields of an admin's answer. A missing or mistyped field throws a {@code DocumentException}. */
+/**
+ * Reads fields from an admin API response. Throws {@code DocumentException} if a field is missing or has the wrong
+ * type.
+ */
 public final class JsonFields {
 
-    private static final String OWNER = "the answer";
+    private static final String ERROR_CONTEXT = "the response";
 
     private JsonFields() {}
 
     public static Mapping object(Mapping fields, String name) {
-        return fields.require(OWNER, name).mapping(name);
+        return fields.require(ERROR_CONTEXT, name).mapping(name);
     }
 
     public static List<Mapping> items(Mapping fields, String name) {
-        return fields.require(OWNER, name).sequence(name).items().stream()
+        return fields.require(ERROR_CONTEXT, name).sequence(name).items().stream()
                 .map(item -> item.mapping(name))
                 .toList();
     }
 
     public static String text(Mapping fields, String name) {
-        Value value = fields.require(OWNER, name);
+        Value value = fields.require(ERROR_CONTEXT, name);
         return value instanceof Scalar scalar ? scalar.text() : value.text(name);
     }
 
@@ -32,7 +35,7 @@ public final class JsonFields {
     }
 
     public static boolean isNull(Mapping fields, String name) {
-        return fields.require(OWNER, name) instanceof Scalar scalar
+        return fields.require(ERROR_CONTEXT, name) instanceof Scalar scalar
                 && !scalar.quoted()
                 && scalar.text().equals("null");
     }

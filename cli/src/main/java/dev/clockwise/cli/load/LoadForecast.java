@@ -3,10 +3,10 @@ package dev.clockwise.cli.load;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -15,42 +15,42 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The load of each node now, and as expected after a change.
+ * The current load of each node and its expected load after a topology change.
  *
- * @param now commands a second, by the id of each node that is active now
- * @param expected the same after the change
+ * @param current commands per second by active node id
+ * @param expected expected commands per second after the change
  */
-public record LoadForecast(Topology before, Topology after, Map<String, Double> now, Map<String, Double> expected) {
+public record LoadForecast(Topology before, Topology after, Map<String, Double> current, Map<String, Double> expected) {
 
-    private static final int LISTED = 40;
+    private static final int MAX_ROWS = 40;
 
-    /** The forecast for a movement. */
+    /** Forecasts the load after the given movement. */
     public static LoadForecast of(MeasuredLoad load, Movement movement) {
         return new LoadForecast(
-                movement.before().topology(), movement.after().topology(), load.nodes(), load.after(movement));
+                movement.before().topology(), movement.after().topology(), load.nodes(), load.forecast(movement));
     }
 
-    /** The busiest node's load over the mean, now. */
+    /** Returns the current ratio of the busiest node's load to the mean. */
     public double maxOverMeanNow() {
-        return maxOverMean(now);
+        return maxOverMean(current);
     }
 
-    /** The same after the change. */
+    /** Returns the expected ratio of the busiest node's load to the mean after the change. */
     public double maxOverMeanAfter() {
         return maxOverMean(expected);
     }
 
     private static double maxOverMean(Map<String, Double> loads) {
-        DoubleSummaryStatistics all =
+        DoubleSummaryStatistics statistics =
                 loads.values().stream().mapToDouble(Double::doubleValue).summaryStatistics();
-        return all.getSum() > 0 ? all.getMax() / all.getAverage() : 1;
+        return statistics.getSum() > 0 ? statistics.getMax() / statistics.getAverage() : 1;
     }
 
-    /** The busiest is first. */
-    private List<String> ids() {
-        return Stream.concat(now.keySet().stream(), expected.keySet().stream())
+    /** Returns all node ids, busiest first. */
+    private List<String> idsByLoad() {
+        return Stream.concat(current.keySet().stream(), expected.keySet().stream())
                 .distinct()
-                .sorted(Comparator.comparingDouble((String id) -> -now.getOrDefault(id, 0.0))
+                .sorted(Comparator.comparingDouble((String id) -> -current.getOrDefault(id, 0.0))
                         .thenComparing(Node.ID_ORDER))
                 .toList();
     }
@@ -59,20 +59,20 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
         return topology.node(id).map(Node::weight).orElse(BigDecimal.ZERO);
     }
 
-    /** Prints a table of the busiest nodes, and one line. */
+    /** Prints a table of the busiest nodes, followed by a summary line. */
     public void print(Terminal terminal) {
-        Table table = new Table("NODE", ">WEIGHT", ">COMMANDS/S", ">NEW WEIGHT", ">EXPECTED");
-        for (String id : ids().stream().limit(LISTED).toList()) {
-            table.row(
-                    Wording.plain(id),
+        TextTable table = new TextTable("NODE", ">WEIGHT", ">COMMANDS/S", ">NEW WEIGHT", ">EXPECTED");
+        for (String id : idsByLoad().stream().limit(MAX_ROWS).toList()) {
+            table.addRow(
+                    Formatting.escape(id),
                     weight(before, id).toPlainString(),
-                    Wording.count(Math.round(now.getOrDefault(id, 0.0))),
+                    Formatting.count(Math.round(current.getOrDefault(id, 0.0))),
                     weight(after, id).toPlainString(),
-                    Wording.count(Math.round(expected.getOrDefault(id, 0.0))));
+                    Formatting.count(Math.round(expected.getOrDefault(id, 0.0))));
         }
         table.print(terminal);
-        terminal.line("Load: max/mean is " + Wording.ratio(maxOverMeanNow()) + " (measured), and "
-                + Wording.ratio(maxOverMeanAfter()) + " afterwards (expected)");
+        terminal.println("Load: max/mean is " + Formatting.ratio(maxOverMeanNow()) + " now (measured) and "
+                + Formatting.ratio(maxOverMeanAfter()) + " after the change (expected)");
     }
 
     /** Writes the field {@code load}. */
@@ -83,11 +83,11 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
                         .number("expectedMaxOverMean", maxOverMeanAfter())
                         .objects(
                                 "nodes",
-                                ids(),
+                                idsByLoad(),
                                 id -> json.text("id", id)
                                         .weight("weight", weight(before, id))
                                         .weight("newWeight", weight(after, id))
-                                        .number("commandsPerSecond", now.getOrDefault(id, 0.0))
+                                        .number("commandsPerSecond", current.getOrDefault(id, 0.0))
                                         .number("expectedCommandsPerSecond", expected.getOrDefault(id, 0.0))));
     }
 }

@@ -2,11 +2,11 @@ package dev.clockwise.cli.load;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.Numbers;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that measure the load at running routers. */
+/** Options for measuring node load through running routers. */
 public final class LoadOptions {
 
-    /** Fewer commands for each node are too much chance. */
-    private static final int LEAST_FOR_A_NODE = 100;
+    /** With fewer commands, the measurement is dominated by noise. */
+    private static final int MIN_COMMANDS_PER_NODE = 100;
 
     @Mixin
     private AdminOption admins = new AdminOption();
@@ -28,21 +28,22 @@ public final class LoadOptions {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "How long the load at the routers is measured (default 10).")
+            description = "Duration of the load measurement, in seconds (default 10).")
     private String seconds = "10";
 
-    /** Whether a router was named. */
+    /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
         return admins.isGiven();
     }
 
-    /** Counts the commands that the routers send to each active node of the topology that they serve. It waits. */
+    /** Measures the rate of commands that the routers send to each active node. Blocks for {@code --seconds}. */
     public MeasuredLoad measure(Topology topology, Terminal terminal) {
-        int time = Numbers.whole("--seconds", seconds, 1, 3600, "10");
-        List<RouterLoad> before = admins.ask();
-        requireNodes(before, topology);
-        List<RouterLoad> after = Phase.of(terminal, "measuring the load", () -> askAfter(time));
-        requireNodes(after, topology);
+        int durationSeconds = NumericOptions.parseInt("--seconds", seconds, 1, 3600, "10");
+        List<RouterLoad> before = admins.fetchLoad();
+        requireSameNodes(before, topology);
+        List<RouterLoad> after =
+                BusyIndicator.run(terminal, "measuring the load", () -> fetchLoadAfter(durationSeconds));
+        requireSameNodes(after, topology);
         HotReport report = HotReport.of(before, after);
         Map<String, Double> rates = new LinkedHashMap<>();
         report.nodes().stream()
@@ -51,45 +52,48 @@ public final class LoadOptions {
         MeasuredLoad load = new MeasuredLoad(
                 rates,
                 report.hot().stream()
-                        .filter(key -> !key.cached() || hasMissedTheCache(key, report))
+                        .filter(key -> !key.cached() || hadManyCacheMisses(key, report))
                         .toList());
-        long least = (long) LEAST_FOR_A_NODE * rates.size();
-        if (load.total() * time < least) {
-            throw new Fault("the routers sent " + Wording.plural(Math.round(load.total() * time), "command") + " in "
-                    + time + " s, and a measurement needs " + Wording.count(least)
-                    + ": measure under traffic that no near cache answers, or raise --seconds");
+        long minCommands = (long) MIN_COMMANDS_PER_NODE * rates.size();
+        if (load.total() * durationSeconds < minCommands) {
+            throw new CliException(
+                    "the routers sent only " + Formatting.plural(Math.round(load.total() * durationSeconds), "command")
+                            + " in " + durationSeconds + " s, but a measurement needs " + Formatting.count(minCommands)
+                            + ": raise --seconds, or measure while more traffic reaches the nodes");
         }
         return load;
     }
 
-    /** A key may be cached now, and have reached its node for much of the measurement. */
-    private static boolean hasMissedTheCache(BusyKey key, HotReport report) {
+    /**
+     * Returns whether over a quarter of the key's commands reached its node, as happens if caching started partway
+     * through the measurement.
+     */
+    private static boolean hadManyCacheMisses(BusyKey key, HotReport report) {
         return report.nodes().stream()
                 .anyMatch(node -> node.id().equals(key.node())
                         && node.sent() - (node.commands() - key.commands()) > key.commands() / 4);
     }
 
-    private List<RouterLoad> askAfter(int time) {
+    private List<RouterLoad> fetchLoadAfter(int durationSeconds) {
         try {
-            TimeUnit.SECONDS.sleep(time);
+            TimeUnit.SECONDS.sleep(durationSeconds);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Fault("the measurement was interrupted: run it again", e);
+            throw new CliException("the measurement was interrupted: run it again", e);
         }
-        return admins.ask();
+        return admins.fetchLoad();
     }
 
-    private static void requireNodes(List<RouterLoad> routers, Topology topology) {
+    private static void requireSameNodes(List<RouterLoad> routers, Topology topology) {
         Set<String> ids = topology.nodes().stream().map(Node::id).collect(Collectors.toSet());
         for (RouterLoad router : routers) {
             if (!router.sent().keySet().equals(ids)) {
-                throw new Fault("a router serves other nodes than this topology has ("
-                        + Wording.list(
+                throw new CliException("a router's nodes ("
+                        + Formatting.list(
                                 router.sent().keySet().stream()
-                                        .map(Wording::quoted)
+                                        .map(Formatting::quoted)
                                         .toList(),
-                                3)
-                        + "): name the topology that the routers follow");
+                                3) + ") do not match this topology: specify the topology that the routers serve");
             }
         }
     }

@@ -4,7 +4,7 @@ import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,50 +13,50 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The commands a second that reach the nodes.
+ * The measured rate of commands that reach each node.
  *
- * @param nodes by the id of each active node
- * @param keys the hot keys whose commands reach their nodes
+ * @param nodes commands per second by active node id
+ * @param keys the hot keys that are not absorbed by a near cache
  */
 public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
 
-    /** The load of all nodes. */
+    /** Returns the total commands per second. */
     public double total() {
         return nodes.values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    /** One line that names the key, if that alone has a node's fair load. Then no weight helps. */
-    public Optional<String> blame() {
+    /** Returns a warning if a single key has at least the mean node load, which changing weights cannot fix. */
+    public Optional<String> hotKeyWarning() {
         double mean = total() / nodes.size();
         return keys.stream()
-                .filter(key -> reaching(key) >= mean)
-                .max(Comparator.comparingDouble(this::reaching))
-                .map(key -> "No weight will help: key " + key.shown() + " alone has "
-                        + Wording.count(Math.round(reaching(key)))
-                        + " commands a second, and a node's fair load is " + Wording.count(Math.round(mean)) + ". "
+                .filter(key -> rateAtNode(key) >= mean)
+                .max(Comparator.comparingDouble(this::rateAtNode))
+                .map(key -> "Changing weights will not help: key " + key.displayName() + " alone receives "
+                        + Formatting.count(Math.round(rateAtNode(key)))
+                        + " commands per second, and the mean node load is " + Formatting.count(Math.round(mean)) + ". "
                         + (key.remedy().equals(BusyKey.NEAR_CACHE)
-                                ? "Let the near cache answer it"
-                                : "Split it into sub-keys")
+                                ? "Serve it from the near cache"
+                                : "Split it into several keys")
                         + " (docs/hot-keys.md).");
     }
 
-    private double reaching(BusyKey key) {
+    private double rateAtNode(BusyKey key) {
         return Math.min(key.commands(), nodes.getOrDefault(key.node(), 0.0));
     }
 
     /**
-     * The load of each active node after a movement. A key with a name goes to its new owner. The rest of a node's load is
-     * taken to be spread evenly over its share.
+     * Forecasts the load of each active node after a movement. Hot keys whose names are known take their load to their
+     * new owner. All other load is assumed to be uniform over a node's keys.
      */
-    public Map<String, Double> after(Movement movement) {
-        Map<String, Double> spread = new HashMap<>(nodes);
+    public Map<String, Double> forecast(Movement movement) {
+        Map<String, Double> uniformLoad = new HashMap<>(nodes);
         Map<String, Double> expected = new HashMap<>(nodes);
         for (BusyKey key : keys) {
             byte[] name = key.name();
             if (name != null && name.length == key.length()) {
-                // A sampled rate can exceed a counted one.
-                double rate = Math.min(key.commands(), spread.getOrDefault(key.node(), 0.0));
-                spread.merge(key.node(), -rate, Double::sum);
+                // The key's rate is sampled, so it can exceed the node's exact rate.
+                double rate = Math.min(key.commands(), uniformLoad.getOrDefault(key.node(), 0.0));
+                uniformLoad.merge(key.node(), -rate, Double::sum);
                 expected.merge(key.node(), -rate, Double::sum);
                 expected.merge(movement.after().owner(name).id(), rate, Double::sum);
             }
@@ -64,10 +64,12 @@ public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
         Map<String, Double> shares = new HashMap<>();
         Balance.of(movement.before())
                 .nodes()
-                .forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
+                .forEach(nodeShare ->
+                        shares.put(nodeShare.node().id(), nodeShare.share().toDouble()));
         for (Flow flow : movement.flows()) {
             String from = flow.from().id();
-            double rate = spread.getOrDefault(from, 0.0) * flow.share().toDouble() / shares.getOrDefault(from, 1.0);
+            double rate =
+                    uniformLoad.getOrDefault(from, 0.0) * flow.share().toDouble() / shares.getOrDefault(from, 1.0);
             expected.merge(from, -rate, Double::sum);
             expected.merge(flow.to().id(), rate, Double::sum);
         }

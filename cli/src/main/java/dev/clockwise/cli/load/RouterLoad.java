@@ -14,30 +14,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one router answers at {@code /hot}.
+ * One router's response from the {@code /hot} admin endpoint.
  *
- * @param time by the router's clock
- * @param rates commands a second for the keys of each node, by its id
- * @param sent how many calls have gone to each node
+ * @param time the time of the response, on the router's clock
+ * @param rates client commands per second by node id
+ * @param sent the cumulative number of requests sent, by node id
  */
 public record RouterLoad(Instant time, Map<String, Double> rates, Map<String, Double> sent, List<BusyKey> keys) {
 
-    static RouterLoad of(Mapping answer) {
+    static RouterLoad of(Mapping response) {
         Map<String, Double> rates = new LinkedHashMap<>();
         Map<String, Double> sent = new LinkedHashMap<>();
-        for (Mapping node : items(answer, "nodes")) {
+        for (Mapping node : items(response, "nodes")) {
             rates.put(text(node, "id"), number(node, "commandsPerSecond"));
             sent.put(text(node, "id"), number(node, "sent"));
         }
         return new RouterLoad(
-                Instant.parse(text(answer, "time")),
+                Instant.parse(text(response, "time")),
                 rates,
                 sent,
-                items(answer, "keys").stream().map(RouterLoad::key).toList());
+                items(response, "keys").stream().map(RouterLoad::parseKey).toList());
     }
 
-    private static BusyKey key(Mapping key) {
-        byte[] name = name(key);
+    private static BusyKey parseKey(Mapping key) {
+        byte[] name = parseName(key);
         String since = text(key, "hotSince");
         return new BusyKey(
                 name,
@@ -52,7 +52,7 @@ public record RouterLoad(Instant time, Map<String, Double> rates, Map<String, Do
                 key.require("a key", "cached").truth("cached"));
     }
 
-    private static byte @Nullable [] name(Mapping key) {
+    private static byte @Nullable [] parseName(Mapping key) {
         if (key.find("keyBase64") != null) {
             return Base64.getDecoder().decode(text(key, "keyBase64"));
         }

@@ -1,4 +1,4 @@
-/** The load that running routers measure, and what a change of the topology would make of it. */
+/** Measures node load through running routers and forecasts it after a topology change. */
 @NullMarked
 package dev.clockwise.cli.load;
 

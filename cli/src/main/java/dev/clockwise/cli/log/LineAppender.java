@@ -11,63 +11,64 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** Writes events to a stream, each on a line, as many as the rate allows. Thread-safe. */
+/** A rate-limited Logback appender that writes one line per event. Thread-safe. */
 final class LineAppender extends AppenderBase<ILoggingEvent> {
 
-    private static final String LEFT_OUT = "{} more events were left out within {} s: {}";
-    private static final String DROPPED = "{} lines of the log were dropped: standard error was read too slowly";
+    private static final String SUPPRESSED_MESSAGE = "suppressed {} similar messages in {} s: {}";
+    private static final String DROPPED_MESSAGE =
+            "{} log lines were dropped because standard error is being read too slowly";
 
-    private final LineWriter writer;
+    private final AsyncLineWriter writer;
     private final LogFormat format;
     private final LongSupplier clock;
-    private final RateLimit limit = new RateLimit();
-    private final Logger own;
+    private final LogRateLimiter rateLimiter = new LogRateLimiter();
+    private final Logger logger;
 
     /**
-     * An appender.
+     * Creates an appender.
      *
-     * @param thread the one thread that writes
-     * @param clock nanoseconds that pass, from any start
+     * @param executor the single-threaded executor that writes the lines
+     * @param clock a monotonic clock in nanoseconds
      */
-    LineAppender(LoggerContext context, PrintStream out, Executor thread, LogFormat format, LongSupplier clock) {
+    LineAppender(LoggerContext context, PrintStream out, Executor executor, LogFormat format, LongSupplier clock) {
         this.format = format;
         this.clock = clock;
-        this.own = context.getLogger(LineAppender.class);
-        this.writer = new LineWriter(out, thread, count -> format.line(warning(DROPPED, count)));
+        this.logger = context.getLogger(LineAppender.class);
+        this.writer = new AsyncLineWriter(out, executor, count -> format.format(warning(DROPPED_MESSAGE, count)));
         setContext(context);
     }
 
     @Override
     protected void append(ILoggingEvent event) {
-        step();
-        if (limit.admits(event.getLoggerName() + " " + event.getMessage(), clock.getAsLong())) {
+        reportExpiredWindows();
+        if (rateLimiter.tryAcquire(event.getLoggerName() + " " + event.getMessage(), clock.getAsLong())) {
             print(event);
         }
     }
 
-    /** Reports what was left out in windows that are over. */
-    synchronized void step() {
-        report(limit.over(clock.getAsLong()));
+    /** Logs how many events were suppressed in each expired rate limit window. */
+    synchronized void reportExpiredWindows() {
+        reportSuppressed(rateLimiter.removeExpired(clock.getAsLong()));
     }
 
-    private void report(List<RateLimit.LeftOut> leftOut) {
-        for (RateLimit.LeftOut each : leftOut) {
-            String kind = each.kind().substring(each.kind().indexOf(' ') + 1);
-            print(warning(LEFT_OUT, each.count(), RateLimit.WINDOW.toSeconds(), kind));
+    private void reportSuppressed(List<LogRateLimiter.Suppressed> suppressed) {
+        for (LogRateLimiter.Suppressed entry : suppressed) {
+            String template = entry.template().substring(entry.template().indexOf(' ') + 1);
+            print(warning(SUPPRESSED_MESSAGE, entry.count(), LogRateLimiter.WINDOW.toSeconds(), template));
         }
     }
 
     private ILoggingEvent warning(String message, Object... values) {
-        return new LoggingEvent(LineAppender.class.getName(), own, Level.WARN, message, null, values);
+        return new LoggingEvent(LineAppender.class.getName(), logger, Level.WARN, message, null, values);
     }
 
     private void print(ILoggingEvent event) {
-        writer.add(format.line(event));
+        writer.add(format.format(event));
     }
 
     @Override
     public synchronized void stop() {
-        report(limit.end());
+        reportSuppressed(rateLimiter.removeAll());
         super.stop();
     }
 }

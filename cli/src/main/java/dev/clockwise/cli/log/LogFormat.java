@@ -4,7 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -14,21 +14,21 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How an event is written: always on one line, whatever is in it. Stateless. */
+/** Log output formats. Each event takes exactly one line, regardless of its content. */
 public enum LogFormat {
-    /** {@code 2026-11-30T12:00:00.123Z WARN what happened}. */
+    /** Plain text, such as {@code 2026-11-30T12:00:00.123Z WARN message}. */
     TEXT {
         @Override
-        String line(ILoggingEvent event) {
+        String format(ILoggingEvent event) {
             IThrowableProxy thrown = event.getThrowableProxy();
-            String stack = thrown == null ? "" : " (" + String.join(" < ", stack(thrown, TEXT_FRAMES)) + ")";
-            return time(event) + " " + event.getLevel() + " " + Wording.plain(event.getFormattedMessage() + stack);
+            String stack = thrown == null ? "" : " (" + String.join(" < ", stack(thrown, MAX_TEXT_FRAMES)) + ")";
+            return time(event) + " " + event.getLevel() + " " + Formatting.escape(event.getFormattedMessage() + stack);
         }
     },
-    /** An object of JSON: time, level, message, event, logger, thread, and the stack of what was thrown. */
+    /** A JSON object with the fields time, level, message, event, logger, thread and, for exceptions, stack. */
     JSON {
         @Override
-        String line(ILoggingEvent event) {
+        String format(ILoggingEvent event) {
             IThrowableProxy thrown = event.getThrowableProxy();
             Consumer<Json> fields = document -> {
                 document.text("time", time(event))
@@ -38,23 +38,23 @@ public enum LogFormat {
                         .text("logger", event.getLoggerName())
                         .text("thread", event.getThreadName());
                 if (thrown != null) {
-                    document.array("stack", stack(thrown, JSON_FRAMES), document::text);
+                    document.array("stack", stack(thrown, MAX_JSON_FRAMES), document::text);
                 }
             };
             return Json.render(fields).strip();
         }
     };
 
-    private static final int TEXT_FRAMES = 8;
-    private static final int JSON_FRAMES = 40;
+    private static final int MAX_TEXT_FRAMES = 8;
+    private static final int MAX_JSON_FRAMES = 40;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** The event as a line, without its end. */
-    abstract String line(ILoggingEvent event);
+    /** Formats the event as one line, without a terminator. */
+    abstract String format(ILoggingEvent event);
 
-    /** The format of a name, {@code text} or {@code json}; null for another. */
+    /** Returns the format named {@code text} or {@code json}, or null for any other name. */
     public static @Nullable LogFormat named(String name) {
         return switch (name) {
             case "text" -> TEXT;
@@ -67,13 +67,13 @@ public enum LogFormat {
         return TIME.format(Instant.ofEpochMilli(event.getTimeStamp()));
     }
 
-    /** What was thrown, its first frames, and the same of what caused it. */
-    private static List<String> stack(IThrowableProxy thrown, int frames) {
+    /** Returns the stack trace of an exception and its causes, truncated to about {@code maxFrames} entries. */
+    private static List<String> stack(IThrowableProxy thrown, int maxFrames) {
         List<String> lines = new ArrayList<>();
-        for (IThrowableProxy each = thrown; each != null && lines.size() <= frames; each = each.getCause()) {
-            lines.add(each.getClassName() + ": " + each.getMessage());
-            for (StackTraceElementProxy frame : each.getStackTraceElementProxyArray()) {
-                if (lines.size() > frames) {
+        for (IThrowableProxy cause = thrown; cause != null && lines.size() <= maxFrames; cause = cause.getCause()) {
+            lines.add(cause.getClassName() + ": " + cause.getMessage());
+            for (StackTraceElementProxy frame : cause.getStackTraceElementProxyArray()) {
+                if (lines.size() > maxFrames) {
                     break;
                 }
                 lines.add(frame.getStackTraceElement().toString());

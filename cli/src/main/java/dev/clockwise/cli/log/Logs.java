@@ -14,18 +14,18 @@ import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of a process for as long as this is open: what Clockwise has to say, and warnings of libraries. Of events with
- * the same format at most 10 in 10 seconds are written, then one line with the number of the others. Thread-safe.
+ * Enables logging until closed, at INFO for Clockwise and WARN for libraries. Each message template is limited to 10
+ * events per 10 seconds, followed by a count of the suppressed events. Thread-safe.
  */
 public final class Logs implements AutoCloseable {
 
-    private static final long STEP_MILLIS = 1000;
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long REPORT_INTERVAL_MILLIS = 1000;
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    private final Logger root;
-    private final Logger ours;
+    private final Logger rootLogger;
+    private final Logger clockwiseLogger;
     private final LineAppender appender;
-    private final ScheduledExecutorService writing = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "clockwise-log");
         thread.setDaemon(true);
         return thread;
@@ -33,44 +33,46 @@ public final class Logs implements AutoCloseable {
 
     private Logs(PrintStream out, LogFormat format, LongSupplier clock) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        ours = context.getLogger("dev.clockwise");
-        appender = new LineAppender(context, out, writing, format, clock);
+        rootLogger = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        clockwiseLogger = context.getLogger("dev.clockwise");
+        appender = new LineAppender(context, out, executor, format, clock);
         appender.start();
-        root.addAppender(appender);
-        root.setLevel(Level.WARN);
-        ours.setLevel(Level.INFO);
-        // They print a stack for each attempt to connect. The source reports once that its store is unreachable.
+        rootLogger.addAppender(appender);
+        rootLogger.setLevel(Level.WARN);
+        clockwiseLogger.setLevel(Level.INFO);
+        // These libraries log a stack trace for every connection attempt. TopologySource already reports an unreachable
+        // store once.
         context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
         context.getLogger("org.apache.curator").setLevel(Level.OFF);
-        var unused = BackgroundTasks.repeat(writing, Duration.ofMillis(STEP_MILLIS), appender::step);
+        var unused = BackgroundTasks.repeat(
+                executor, Duration.ofMillis(REPORT_INTERVAL_MILLIS), appender::reportExpiredWindows);
     }
 
     /**
-     * Begins to log.
+     * Starts logging.
      *
-     * @param out where the lines go
-     * @param clock nanoseconds that pass, from any start
+     * @param out the stream to write to
+     * @param clock a monotonic clock in nanoseconds
      */
     public static Logs start(PrintStream out, LogFormat format, LongSupplier clock) {
         return new Logs(out, format, clock);
     }
 
-    /** Waits until all lines so far are written. */
+    /** Waits until all queued lines have been written. */
     void flush() {
-        CompletableFuture.runAsync(() -> {}, writing).join();
+        CompletableFuture.runAsync(() -> {}, executor).join();
     }
 
-    /** Writes the last lines, and logs no more. Gives up after two seconds if nobody reads them. */
+    /** Flushes the remaining lines and stops logging. Waits at most two seconds if the stream is blocked. */
     @Override
     public void close() {
-        root.setLevel(Level.OFF);
-        ours.setLevel(null);
-        root.detachAppender(appender);
+        rootLogger.setLevel(Level.OFF);
+        clockwiseLogger.setLevel(null);
+        rootLogger.detachAppender(appender);
         appender.stop();
-        writing.shutdown();
+        executor.shutdown();
         try {
-            var unused = writing.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            var unused = executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

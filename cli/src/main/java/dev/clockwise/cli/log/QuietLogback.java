@@ -6,7 +6,10 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import org.slf4j.Logger;
 
-/** How logging begins: nothing is logged, no file of settings is looked for. Found by Logback as a service. */
+/**
+ * The initial Logback configuration, loaded as a service. Turns logging off and skips the search for configuration
+ * files.
+ */
 public final class QuietLogback extends ContextAwareBase implements Configurator {
 
     @Override

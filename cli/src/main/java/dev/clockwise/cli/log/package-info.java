@@ -1,7 +1,7 @@
 /**
- * The log of {@code up}: one line for each event, on standard error. {@code Logs} starts it. {@code LineAppender} turns
- * each event into a line of a {@code LogFormat}, and {@code RateLimit} holds back repeats. {@code LineWriter} writes
- * the lines on a thread of its own. {@code QuietLogback} keeps the other verbs silent.
+ * Logging for {@code clockwise up}: one line per event on standard error. {@code Logs} enables logging,
+ * {@code LineAppender} formats events, {@code LogRateLimiter} suppresses repeats, and {@code AsyncLineWriter} writes on
+ * a dedicated thread. {@code QuietLogback} turns logging off for the other subcommands.
  */
 @NullMarked
 package dev.clockwise.cli.log;

@@ -1,21 +1,21 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.options.ClusterOptions;
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.terminal.EndSignal;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
+import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.MoveReporter;
-import dev.clockwise.mover.cluster.Cluster;
+import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterMover;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
 import dev.clockwise.mover.cluster.SlotGoal;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,9 +25,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code clockwise move} where the topology is a Redis Cluster. For one use. */
+/** Runs {@code clockwise move} against a Redis Cluster. Each instance runs one move. */
 final class ClusterMove {
-    /** The options that a move of a cluster shares with other moves. */
+    /** The {@code move} options that also apply to Redis Cluster. */
     record Settings(
             Throttle throttle,
             UnaryOperator<NodeOptions> nodes,
@@ -37,150 +37,163 @@ final class ClusterMove {
             boolean json) {}
 
     private final Terminal terminal;
-    private final TopologyName origin;
+    private final TopologyLocation clusterName;
     private final Settings settings;
-    private final Path file;
+    private final Path recordFile;
     private final MoveProgress progress;
-    private final ClusterReport report;
+    private final ClusterMoveOutput report;
 
-    ClusterMove(Terminal terminal, TopologyName origin, Settings settings) {
+    ClusterMove(Terminal terminal, TopologyLocation clusterName, Settings settings) {
         this.terminal = terminal;
-        this.origin = origin;
+        this.clusterName = clusterName;
         this.settings = settings;
-        file = ClusterRecord.file(origin);
+        recordFile = ClusterMoveRecord.file(clusterName);
         progress = new MoveProgress(terminal, List.of());
-        report = new ClusterReport(terminal, origin, settings.json(), progress);
+        report = new ClusterMoveOutput(terminal, clusterName, settings.json(), progress);
     }
 
-    /** Gives the exit code. */
-    int run(GoalOptions options, CommandSpec verb) {
-        ClusterOptions.refuseOtherChanges(verb);
-        ClusterOptions.refuse(verb, "a cluster has replicas of its own: add one with CLUSTER REPLICATE", "--replicas");
-        ClusterOptions.refuse(verb, "no router holds commands: leave it out", "--patience");
-        ClusterOptions.refuse(verb, "this move does not wait for disks: leave it out", "--no-save");
+    /** Runs the move and returns the exit code. */
+    int run(MoveTargetOptions options, CommandSpec command) {
+        ClusterOptions.rejectUnsupportedChanges(command);
+        ClusterOptions.reject(
+                command, "Redis Cluster manages its own replicas: add one with CLUSTER REPLICATE", "--replicas");
+        ClusterOptions.reject(command, "routers do not pause requests during a slot move: omit it", "--patience");
+        ClusterOptions.reject(command, "a slot move does not wait for data to be saved to disk: omit it", "--no-save");
         if (!settings.throttle().delay().equals(Throttle.DEFAULT.delay())) {
-            throw new Fault(
-                    "--throttle in ms does not go with cluster://, because the servers move whole keys: write 5000keys/s or 20MB/s; nothing was changed");
+            throw new CliException("--throttle in ms is not supported with cluster://, because the servers migrate"
+                    + " whole keys: use a rate such as 5000keys/s or 20MB/s; nothing was changed");
         }
-        WeightChange change = options.ofCluster();
-        Optional<ClusterRecord> last = ClusterRecord.read(file);
-        return Cluster.visit(origin.withSecrets(), settings.nodes(), cluster -> {
-            last.map(ClusterRecord::goal)
-                    .filter(goal -> options.cancels()
-                            || options.reverses()
-                            || goal.words().equals(change.words()))
-                    .ifPresent(goal -> cluster.alsoAsk(goal.replicas().keySet()));
-            if (options.cancels()) {
-                ClusterMover mover =
-                        ClusterMover.cancelling(last.map(ClusterRecord::goal).orElse(null), cluster, report);
-                mover.claim(cluster.readSettled(List.of()), settings.force());
-                return run(mover, null, last.isPresent(), ClusterMover.End.CANCELLED);
+        WeightChange change = options.clusterChange();
+        Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(recordFile);
+        return ClusterClient.withCluster(clusterName.withSecrets(), settings.nodes(), cluster -> {
+            lastMove.map(ClusterMoveRecord::goal)
+                    .filter(goal -> options.isCancel()
+                            || options.isReverse()
+                            || goal.options().equals(change.toOptions()))
+                    .ifPresent(goal -> cluster.addFallbackSeeds(goal.replicas().keySet()));
+            if (options.isCancel()) {
+                ClusterMover mover = ClusterMover.forCancel(
+                        lastMove.map(ClusterMoveRecord::goal).orElse(null), cluster, report);
+                mover.claim(cluster.settledSnapshot(List.of()), settings.force());
+                return run(mover, null, lastMove.isPresent(), ClusterMover.Status.CANCELLED);
             }
-            return move(cluster, options.reverses() ? null : change, last);
+            return move(cluster, options.isReverse() ? null : change, lastMove);
         });
     }
 
-    /** Without a change it reverses the last move. */
-    @SuppressWarnings("try") // the reporter works by itself meanwhile
-    private int move(Cluster cluster, @Nullable WeightChange change, Optional<ClusterRecord> last) {
-        List<String> named = change != null
+    /** Plans and runs the change, or reverses the last move if {@code change} is null. */
+    @SuppressWarnings("try") // the reporter runs in the background while open
+    private int move(ClusterClient cluster, @Nullable WeightChange change, Optional<ClusterMoveRecord> lastMove) {
+        List<String> extraServers = change != null
                 ? change.servers()
-                : last.map(known -> known.goal().servers()).orElse(List.of());
-        ClusterSnapshot now = read(cluster, named);
-        Optional<ClusterRecord> fitting = last.filter(known -> known.goal().fits(now));
-        String words = change == null ? SlotGoal.REVERSE : change.words();
-        Optional<SlotGoal> begun = fitting.filter(known -> !known.done())
-                .map(ClusterRecord::goal)
-                .filter(known -> known.words().equals(words));
-        if (change == null && fitting.isEmpty()) {
-            throw new Fault((last.isEmpty()
-                            ? file.toAbsolutePath().getParent() + " has no move of " + origin + " to reverse"
-                            : "the slots have changed since the last move, and --reverse would undo that too")
-                    + ": name the change that you want; nothing was changed");
+                : lastMove.map(previous -> previous.goal().servers()).orElse(List.of());
+        ClusterSnapshot snapshot = readSnapshot(cluster, extraServers);
+        Optional<ClusterMoveRecord> applicable =
+                lastMove.filter(previous -> previous.goal().matches(snapshot));
+        String arguments = change == null ? SlotGoal.REVERSE : change.toOptions();
+        Optional<SlotGoal> resumedGoal = applicable
+                .filter(previous -> !previous.done())
+                .map(ClusterMoveRecord::goal)
+                .filter(previous -> previous.options().equals(arguments));
+        if (change == null && applicable.isEmpty()) {
+            throw new CliException((lastMove.isEmpty()
+                            ? "no move of " + clusterName + " is recorded in "
+                                    + recordFile.toAbsolutePath().getParent() + ", so there is nothing to reverse"
+                            : "the slots have changed since the last move, and --reverse would also undo"
+                                    + " that change")
+                    + ": specify the change explicitly; nothing was changed");
         }
-        SlotGoal goal = begun.orElseGet(
-                () -> change == null ? fitting.orElseThrow().goal().reversed(now) : SlotGoal.of(change, now));
-        ClusterSnapshot full = named.containsAll(goal.servers()) ? now : read(cluster, goal.servers());
-        report.plan(goal, full);
-        boolean changes = !(goal.transfers(full).isEmpty()
-                && goal.joining(full).isEmpty()
-                && goal.leaving(full).isEmpty());
+        SlotGoal goal = resumedGoal.orElseGet(() ->
+                change == null ? applicable.orElseThrow().goal().reversed(snapshot) : SlotGoal.of(change, snapshot));
+        ClusterSnapshot fullSnapshot =
+                extraServers.containsAll(goal.servers()) ? snapshot : readSnapshot(cluster, goal.servers());
+        report.printPlan(goal, fullSnapshot);
+        boolean hasChanges = !(goal.transfers(fullSnapshot).isEmpty()
+                && goal.joining(fullSnapshot).isEmpty()
+                && goal.leaving(fullSnapshot).isEmpty());
         long bytesPerKey = 0;
-        if (changes || !full.open().isEmpty()) {
-            SlotPreflight preflight = Phase.of(
-                    terminal, "checking the servers", () -> SlotPreflight.of(cluster, full, goal, settings.allKeys()));
-            report.preflight(preflight);
-            if (!accepts(preflight)) {
-                return Exit.FOUND;
+        if (hasChanges || !fullSnapshot.openSlots().isEmpty()) {
+            SlotPreflight preflight = BusyIndicator.run(
+                    terminal,
+                    "checking the servers",
+                    () -> SlotPreflight.of(cluster, fullSnapshot, goal, settings.allKeys()));
+            report.printPreflight(preflight);
+            if (!confirm(preflight)) {
+                return ExitCodes.PROBLEM_FOUND;
             }
             bytesPerKey = preflight.bytes() / Math.max(1, preflight.keys());
         }
-        ClusterMover mover = ClusterMover.towards(goal, cluster, settings.throttle(), bytesPerKey, report);
-        mover.claim(full, settings.force());
-        if (!goal.fits(read(cluster, goal.servers()))) {
-            throw new Fault(
+        ClusterMover mover = ClusterMover.forGoal(goal, cluster, settings.throttle(), bytesPerKey, report);
+        mover.claim(fullSnapshot, settings.force());
+        if (!goal.matches(readSnapshot(cluster, goal.servers()))) {
+            throw new CliException(
                     "the slots have changed since this plan was made: run the command again; nothing was changed");
         }
-        boolean recorded = changes || begun.isPresent();
+        boolean recorded = hasChanges || resumedGoal.isPresent();
         if (recorded) {
             try {
-                new ClusterRecord(goal, false).write(file);
+                new ClusterMoveRecord(goal, false).write(recordFile);
             } catch (IOException e) {
-                throw new Fault(
-                        file + " cannot be written (" + e
-                                + "): name another folder in CLOCKWISE_STATE; nothing was changed",
+                throw new CliException(
+                        "cannot write " + recordFile + " (" + e
+                                + "): set CLOCKWISE_STATE to another directory; nothing was changed",
                         e);
             }
         }
-        try (MoveReporter reporter = report.reportAt(full, settings.nodes())) {
-            return run(mover, recorded ? goal : null, recorded, ClusterMover.End.MOVED);
+        try (MoveReporter reporter = report.startReporter(fullSnapshot, settings.nodes())) {
+            return run(mover, recorded ? goal : null, recorded, ClusterMover.Status.MOVED);
         }
     }
 
-    private ClusterSnapshot read(Cluster cluster, List<String> named) {
-        ClusterSnapshot now = Phase.of(terminal, "reading the cluster", () -> cluster.readSettled(named));
-        if (!now.problems().isEmpty()) {
-            throw new Fault(
-                    now.problems().get(0) + ": wait for a failover, or see clockwise check; nothing was changed");
+    private ClusterSnapshot readSnapshot(ClusterClient cluster, List<String> extraServers) {
+        ClusterSnapshot snapshot =
+                BusyIndicator.run(terminal, "reading the cluster", () -> cluster.settledSnapshot(extraServers));
+        if (!snapshot.problems().isEmpty()) {
+            throw new CliException(
+                    snapshot.problems().get(0) + ": wait for a failover, or run clockwise check; nothing was changed");
         }
-        return now;
+        return snapshot;
     }
 
-    private boolean accepts(SlotPreflight preflight) {
-        if (preflight.has(Finding.Level.REFUSED)) {
-            report.end("refused", null);
-            throw new Fault("the checks refuse this move ("
+    private boolean confirm(SlotPreflight preflight) {
+        if (preflight.has(PreflightFinding.Level.REFUSED)) {
+            report.printJson("refused", null);
+            throw new CliException("a preflight check rejected this move ("
                     + preflight.findings().get(0).name() + "): see docs/cluster-moves.md; nothing was changed");
         }
-        boolean risky = preflight.has(Finding.Level.RISK) && !settings.force();
-        boolean asks = terminal.typed() && !settings.json();
-        if (!risky && (settings.yes() || (asks && terminal.confirms("Move the slots now?")))) {
+        boolean risky = preflight.has(PreflightFinding.Level.RISK) && !settings.force();
+        boolean interactive = terminal.stdinIsTty() && !settings.json();
+        if (!risky && (settings.yes() || (interactive && terminal.confirm("Move the slots now?")))) {
             return true;
         }
-        report.end("declined", null);
-        terminal.warn(MoveText.notMoved(risky, asks));
+        report.printJson("declined", null);
+        terminal.warn(MoveText.notMovedMessage(risky, interactive));
         return false;
     }
 
-    /** The end is reported before the signal is closed, because after Ctrl-C the process ends there. */
-    @SuppressWarnings("try") // the signal is only to be caught meanwhile
-    private int run(ClusterMover mover, @Nullable SlotGoal recorded, boolean reversible, ClusterMover.End wanted) {
-        try (EndSignal signal = new EndSignal(mover::stop)) {
+    /**
+     * Runs the mover. The result is printed before the signal handler is closed, because after Ctrl-C closing it lets
+     * the JVM exit.
+     */
+    @SuppressWarnings("try") // the signal handler only needs to stay open
+    private int run(
+            ClusterMover mover, @Nullable SlotGoal recorded, boolean reversible, ClusterMover.Status expectedEnd) {
+        try (ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             ClusterMover.Result result;
             try (progress) {
                 result = mover.run();
             }
-            if (recorded != null && result.end() == ClusterMover.End.MOVED) {
+            if (recorded != null && result.status() == ClusterMover.Status.MOVED) {
                 try {
-                    new ClusterRecord(recorded, true).write(file);
+                    new ClusterMoveRecord(recorded, true).write(recordFile);
                 } catch (IOException e) {
-                    terminal.warn("warning: the end of the move could not be noted in " + file + " (" + e + ")");
+                    terminal.warn("warning: could not record the completed move in " + recordFile + " (" + e + ")");
                 }
             }
-            report.result(result, reversible);
-            return result.end() == wanted
-                    ? Exit.FINE
-                    : result.end() == ClusterMover.End.FAILED ? Exit.FAULT : Exit.FOUND;
+            report.printResult(result, reversible);
+            return result.status() == expectedEnd
+                    ? ExitCodes.OK
+                    : result.status() == ClusterMover.Status.FAILED ? ExitCodes.ERROR : ExitCodes.PROBLEM_FOUND;
         }
     }
 }

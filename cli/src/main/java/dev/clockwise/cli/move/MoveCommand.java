@@ -4,35 +4,35 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTrustOption;
-import dev.clockwise.cli.options.Numbers;
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.plan.Addresses;
-import dev.clockwise.cli.plan.Plan;
-import dev.clockwise.cli.plan.Publisher;
-import dev.clockwise.cli.terminal.EndSignal;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.plan.AddressValidator;
+import dev.clockwise.cli.plan.ChangePlan;
+import dev.clockwise.cli.plan.TopologyPublisher;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
+import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.up.ServerOrder;
+import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,14 +51,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code clockwise move}: changes the topology under traffic, and takes the keys along. */
+/**
+ * {@code clockwise move}: online resharding. Changes the topology and migrates keys while the routers keep serving
+ * requests.
+ */
 @Command(
         name = "move",
         abbreviateSynopsis = true,
         description = {
-            "Online resharding: changes the Redis nodes under traffic, and takes the keys along.",
-            "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
-            "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
+            "Reshard a live Redis fleet, migrating keys to their new nodes.",
+            "Shows the plan, runs preflight checks and asks for confirmation. It then copies the keys"
+                    + " while their current owners keep serving, cuts all routers over together, and deletes the originals.",
+            "Ctrl-C stops the move safely. If the process is killed, rerun the same command. Without a"
+                    + " terminal or --yes, only the plan and the checks are shown."
         },
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
@@ -68,64 +73,66 @@ import picocli.CommandLine.Spec;
             "  clockwise move topology.yaml next.yaml --yes",
             "  clockwise move -t topology.yaml --reverse",
             "",
-            "Exit code 0 means that it is done, even if a warning reports leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md, and docs/cluster-moves.md for a Redis Cluster."
+            "Exit codes: 0 if the move completed, even with a warning about leftover keys; 1 if it was"
+                    + " not confirmed, was stopped by another process, or a target may have lost keys; 2 if it was"
+                    + " rejected or failed; 130 after Ctrl-C. See docs/moving.md, and docs/cluster-moves.md for"
+                    + " Redis Cluster."
         })
 public final class MoveCommand implements Callable<Integer> {
 
-    /** One move publishes fewer. */
-    private static final int MOST_VERSIONS = 1 << 20;
+    /** An upper bound on the number of topology versions that one move publishes. */
+    private static final int MAX_VERSIONS_PER_MOVE = 1 << 20;
 
     private final Terminal terminal;
     private final MoveText text;
-    private final MoveJson report = new MoveJson();
+    private final MoveJson jsonReport = new MoveJson();
 
-    /** The big keys that the pre-flight has named. */
-    private List<BigKey> named = List.of();
+    /** The big keys already reported by the preflight check. */
+    private List<BigKey> knownBigKeys = List.of();
 
-    /** Whether keys have replicas before the move or after it. */
+    /** Whether replication is enabled before or after the move. */
     private boolean replicated;
 
-    /** The topologies at whose nodes the progress is shown. */
-    private List<Topology> reported = List.of();
+    /** The topologies whose nodes receive progress reports, which routers show on their web page. */
+    private List<Topology> progressTopologies = List.of();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private GoalOptions goal = new GoalOptions();
+    private MoveTargetOptions targetOptions = new MoveTargetOptions();
 
     @Mixin
-    private ThrottleOption limits = new ThrottleOption();
+    private ThrottleOption throttleOption = new ThrottleOption();
 
     @Mixin
-    private NodeTrustOption trust = new NodeTrustOption();
+    private NodeTlsOptions trust = new NodeTlsOptions();
 
-    @Option(
-            names = "--all-keys",
-            description = "Look at every key before the move, to name all big ones (default: a sample).")
+    @Option(names = "--all-keys", description = "Scan all keys for big keys before the move (default: scan a sample).")
     private boolean allKeys;
 
     @Option(
             names = "--patience",
             paramLabel = "SECONDS",
-            description = "How long the hold waits for a late router (default 1).")
-    private String patience = "1";
+            description = "How long to wait for a slow router while requests are paused at cutover (default 1).")
+    private String holdTimeoutSeconds = "1";
 
     @Option(
             names = "--no-save",
-            description = "Do not wait until the copy is on disk, and start no BGSAVE: for caches and managed servers.")
+            description =
+                    "Do not run BGSAVE or wait for copied keys to reach disk. Use this for caches and managed servers.")
     private boolean noSave;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
 
     @Option(
             names = "--force",
-            description =
-                    "Go on even if the checks find a risk, or a router must be shut out. With --cancel: also delete the leftovers that were kept in doubt.")
+            description = "Continue even if the preflight checks find a risk or a router must be fenced off."
+                    + " With --cancel, also delete leftover keys that were kept as a precaution.")
     private boolean force;
 
-    @Option(names = "--json", description = "One JSON document, at the end.")
+    @Option(names = "--json", description = "Print one JSON document when the move finishes.")
     private boolean json;
 
     public MoveCommand(Terminal terminal) {
@@ -135,122 +142,129 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MoveOptions options = MoveOptions.of(Publisher.command(spec))
-                .withThrottle(limits.throttle())
-                .withNodes(trust::addTo)
+        MoveOptions options = MoveOptions.of(TopologyPublisher.commandLineForHistory(spec))
+                .withThrottle(throttleOption.throttle())
+                .withNodes(trust::applyTo)
                 .withForce(force)
                 .withSaving(!noSave)
-                .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
-        TopologyName origin = goal.origin(terminal);
-        if (origin.isCluster()) {
+                .withRouterTimeout(
+                        Duration.ofSeconds(NumericOptions.parseInt("--patience", holdTimeoutSeconds, 1, 10, "1")));
+        TopologyLocation storeName = targetOptions.resolveStore(terminal);
+        if (storeName.isCluster()) {
             ClusterMove.Settings settings =
-                    new ClusterMove.Settings(options.throttle(), trust::addTo, allKeys, yes, force, json);
-            return new ClusterMove(terminal, origin, settings).run(goal, spec);
+                    new ClusterMove.Settings(options.throttle(), trust::applyTo, allKeys, yes, force, json);
+            return new ClusterMove(terminal, storeName, settings).run(targetOptions, spec);
         }
-        origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
-        try (TopologySource source =
-                        Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
-                ServerOrder embedded = new ServerOrder()) {
+        storeName.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
+        try (TopologySource source = BusyIndicator.run(
+                        terminal, "reading the topology", () -> TopologySource.open(storeName.withSecrets()));
+                ProvisioningClient provisioner = new ProvisioningClient()) {
             replicated = source.current().replication().isPresent();
-            reported = List.of(source.current().topology());
-            if (goal.cancels()) {
-                return run(origin, source, options, force ? Mover::cancelByForce : Mover::cancel);
+            progressTopologies = List.of(source.current().topology());
+            if (targetOptions.isCancel()) {
+                return run(storeName, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
-            Revision present = source.current();
-            requireVersionsLeft(present);
-            SyncState.requireFit(present);
+            Revision current = source.current();
+            requireVersionsLeft(current);
+            ReplicationStatus.requireConsistent(current);
             Optional<LastMove> unfinished =
-                    goal.namesDocuments() ? Optional.empty() : Rerun.unfinished(source, options);
+                    targetOptions.hasDocuments() ? Optional.empty() : RerunDetector.findUnfinished(source, options);
             if (unfinished.isPresent()) {
-                return finish(origin, source, options, unfinished.get());
+                return resumeCleanup(storeName, source, options, unfinished.get());
             }
-            NamedTopology before = new NamedTopology(origin.toString(), present);
-            NamedTopology wanted = goal.after(origin, before, source, terminal);
-            TopologyOptions.requireActive(wanted.topology());
-            Addresses.requireFitFor(origin, wanted.topology());
-            Topology after = embedded.fill(origin, wanted.topology());
-            reported = List.of(present.topology(), after);
-            boolean begins = goal.setsReplicas() && present.storedReplicas() == 1 && after.replicas() > 1;
-            replicated = begins || present.storedReplicas() > 1;
-            if (GoalOptions.same(present.topology(), after) && !begins) {
-                // Only the removal after the last move may be left. Somebody else's move must not end by this.
-                Publisher.requirePlain(present, force);
+            NamedTopology before = new NamedTopology(storeName.toString(), current);
+            NamedTopology target = targetOptions.resolveTarget(storeName, before, source, terminal);
+            TopologyOptions.requireActive(target.topology());
+            AddressValidator.requireSupportedBy(storeName, target.topology());
+            Topology after = provisioner.provision(storeName, target.topology());
+            progressTopologies = List.of(current.topology(), after);
+            boolean enablesReplication =
+                    targetOptions.setsReplicas() && current.storedReplicas() == 1 && after.replicas() > 1;
+            replicated = enablesReplication || current.storedReplicas() > 1;
+            if (MoveTargetOptions.equalIgnoringEpoch(current.topology(), after) && !enablesReplication) {
+                // The target is already in place, so at most cleanup remains. Do not let that cancel another user's
+                // move.
+                TopologyPublisher.requireNoActiveMove(current, force);
             } else {
-                showPlan(before, new NamedTopology(wanted.name(), present.then(after)));
-                Preflight preflight = Phase.of(
-                                terminal, "checking the servers", () -> preflight(source, present, after))
-                        .with(goal.findings(present, wanted, source))
-                        .with(partedKeys(present.topology(), after));
+                showPlan(before, new NamedTopology(target.name(), current.then(after)));
+                Preflight preflight = BusyIndicator.run(
+                                terminal, "checking the servers", () -> preflight(source, current, after))
+                        .with(targetOptions.checkStaleDocument(current, target, source))
+                        .with(checkColocation(current.topology(), after));
                 preflight = noSave ? preflight.withoutSaving() : preflight;
-                if (!accepts(preflight, options.throttle())) {
-                    return notMoved(origin, preflight);
+                if (!confirm(preflight, options.throttle())) {
+                    return reportNotMoved(storeName, preflight);
                 }
             }
             return run(
-                    origin,
+                    storeName,
                     source,
                     options,
-                    mover -> goal.setsReplicas()
-                            ? mover.replicate(present.topology(), after)
-                            : mover.move(present.topology(), after));
+                    mover -> targetOptions.setsReplicas()
+                            ? mover.replicate(current.topology(), after)
+                            : mover.move(current.topology(), after));
         }
     }
 
-    private Preflight preflight(TopologySource source, Revision present, Topology after) {
-        return goal.setsReplicas()
-                ? Preflight.ofReplication(source, present, after, allKeys, trust::addTo)
-                : Preflight.of(source, present, after, allKeys, trust::addTo);
+    private Preflight preflight(TopologySource source, Revision current, Topology after) {
+        return targetOptions.setsReplicas()
+                ? Preflight.ofReplication(source, current, after, allKeys, trust::applyTo)
+                : Preflight.of(source, current, after, allKeys, trust::applyTo);
     }
 
-    /** The same command has switched already. To plan it again could undo that, so only its cleanup runs. */
-    private int finish(TopologyName origin, TopologySource source, MoveOptions options, LastMove last) {
-        terminal.report("this move has switched already, and only its leftover keys remain to be deleted");
-        if (!yes && !(asks() && terminal.confirms("Delete them now?"))) {
-            printJson(origin, "declined");
-            terminal.warn("not finished" + (asks() ? "" : ": add --yes to delete them") + "; nothing was changed");
-            return Exit.FOUND;
+    /**
+     * Finishes an interrupted run of the same command that already reached cutover. Only the cleanup runs, because
+     * replanning could undo the move.
+     */
+    private int resumeCleanup(TopologyLocation storeName, TopologySource source, MoveOptions options, LastMove last) {
+        terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
+        if (!yes && !(isInteractive() && terminal.confirm("Delete them now?"))) {
+            printJson(storeName, "declined");
+            terminal.warn(
+                    "not finished" + (isInteractive() ? "" : ": add --yes to delete them") + "; nothing was changed");
+            return ExitCodes.PROBLEM_FOUND;
         }
-        return run(origin, source, options, mover -> mover.move(last.before(), last.after()));
+        return run(storeName, source, options, mover -> mover.move(last.before(), last.after()));
     }
 
-    /** A move that ran out of versions could not even be cancelled. */
-    private static void requireVersionsLeft(Revision present) {
-        long highest = Math.max(present.version(), present.topology().epoch());
-        if (highest > Long.MAX_VALUE - MOST_VERSIONS) {
-            throw new Fault("too few versions are left after " + highest + ": "
-                    + Wording.startLower("epoch and version") + "; nothing was changed");
+    /** Guards against version overflow, because a move that ran out of version numbers could not even be canceled. */
+    private static void requireVersionsLeft(Revision current) {
+        long highest = Math.max(current.version(), current.topology().epoch());
+        if (highest > Long.MAX_VALUE - MAX_VERSIONS_PER_MOVE) {
+            throw new CliException("too few version numbers are left after " + highest + ": "
+                    + Formatting.resetInstructions("epoch and version") + "; nothing was changed");
         }
     }
 
-    /** A new rule without the tag of the old one would break the commands on several keys. */
-    private static List<Finding> lostTag(Topology before, Topology after) {
-        return !before.rule().equals(after.rule()) && joinsTags(before) && !joinsTags(after)
-                ? List.of(
-                        new Finding(
-                                Finding.Level.RISK,
-                                "tags",
-                                "keys such as {u}:1 and {u}:2 would no longer stay together: keep the tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
+    /** Reports a risk if the new placement drops hash tag support, which would break multi-key commands. */
+    private static List<PreflightFinding> checkHashTagKept(Topology before, Topology after) {
+        return !before.rule().equals(after.rule()) && usesHashTags(before) && !usesHashTags(after)
+                ? List.of(new PreflightFinding(
+                        PreflightFinding.Level.RISK,
+                        "tags",
+                        "keys such as {u}:1 and {u}:2 would no longer be on the same node: keep"
+                                + " the hash tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
                 : List.of();
     }
 
-    /** Commands on several keys that work now may get CROSSNODE after the move. */
-    private static List<Finding> partedKeys(Topology before, Topology after) {
-        List<Finding> findings = new ArrayList<>(lostTag(before, after));
-        List<String> lost = new ArrayList<>(tagPrefixes(before));
-        lost.removeAll(tagPrefixes(after));
-        if (!lost.isEmpty()) {
-            findings.add(new Finding(
-                    Finding.Level.RISK,
+    /** Reports changes that could make working multi-key commands fail with CROSSNODE. */
+    private static List<PreflightFinding> checkColocation(Topology before, Topology after) {
+        List<PreflightFinding> findings = new ArrayList<>(checkHashTagKept(before, after));
+        List<String> removedPrefixes = new ArrayList<>(tagPrefixes(before));
+        removedPrefixes.removeAll(tagPrefixes(after));
+        if (!removedPrefixes.isEmpty()) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.RISK,
                     "tags",
-                    "keys that begin with " + Wording.list(lost, 3)
-                            + " may no longer stay together: keep that in tagPrefixes"));
+                    "keys that start with " + Formatting.list(removedPrefixes, 3)
+                            + " may no longer be on the same node: keep these prefixes in tagPrefixes"));
         }
         if (activeNodes(before) == 1 && activeNodes(after) > 1) {
-            findings.add(
-                    new Finding(
-                            Finding.Level.WARNING,
-                            "one-node",
-                            "one node accepts any keys in a command or transaction, but several need a common tag, or answer CROSSNODE: see docs/frameworks.md first"));
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.WARNING,
+                    "one-node",
+                    "with more than one node, multi-key commands and transactions may fail with"
+                            + " CROSSNODE unless their keys share a hash tag: see docs/frameworks.md first"));
         }
         return findings;
     }
@@ -264,94 +278,103 @@ public final class MoveCommand implements Callable<Integer> {
         return topology.nodes().stream().filter(Node::isActive).count();
     }
 
-    private static boolean joinsTags(Topology topology) {
+    private static boolean usesHashTags(Topology topology) {
         return TopologyDocument.options(topology.rule()).stream().anyMatch(option -> option.contains("{}"));
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
-        Plan plan = replicated ? Plan.ofReplication(before, after, terminal) : Plan.of(before, after, terminal);
-        report.add(plan);
-        show(() -> text.plan(plan, before.topology(), after.topology()));
+        ChangePlan plan =
+                replicated ? ChangePlan.ofReplication(before, after, terminal) : ChangePlan.of(before, after, terminal);
+        jsonReport.add(plan);
+        printText(() -> text.printPlan(plan, before.topology(), after.topology()));
     }
 
-    private boolean accepts(Preflight preflight, Throttle throttle) {
-        named = preflight.bigKeys();
-        report.add(preflight);
-        show(() -> text.preflight(preflight, throttle, replicated));
-        if (preflight.has(Finding.Level.REFUSED) || (preflight.has(Finding.Level.RISK) && !force)) {
+    private boolean confirm(Preflight preflight, Throttle throttle) {
+        knownBigKeys = preflight.bigKeys();
+        jsonReport.add(preflight);
+        printText(() -> text.printPreflight(preflight, throttle, replicated));
+        if (preflight.has(PreflightFinding.Level.REFUSED) || (preflight.has(PreflightFinding.Level.RISK) && !force)) {
             return false;
         }
-        return yes || (asks() && terminal.confirms("Move the keys now?"));
+        return yes || (isInteractive() && terminal.confirm("Move the keys now?"));
     }
 
-    /** With {@code --json} nobody has seen the plan yet. */
-    private boolean asks() {
-        return terminal.typed() && !json;
+    /**
+     * Returns whether the user can be prompted. Never true with {@code --json}, because the plan has not been shown.
+     */
+    private boolean isInteractive() {
+        return terminal.stdinIsTty() && !json;
     }
 
-    private int notMoved(TopologyName origin, Preflight preflight) {
-        boolean refused = preflight.has(Finding.Level.REFUSED);
-        printJson(origin, refused ? "refused" : "declined");
+    private int reportNotMoved(TopologyLocation storeName, Preflight preflight) {
+        boolean refused = preflight.has(PreflightFinding.Level.REFUSED);
+        printJson(storeName, refused ? "refused" : "declined");
         if (refused) {
-            throw new Fault("the checks refuse this move ("
+            throw new CliException("a preflight check rejected this move ("
                     + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
         }
-        terminal.warn(MoveText.notMoved(preflight.has(Finding.Level.RISK) && !force, asks()));
-        return Exit.FOUND;
+        terminal.warn(MoveText.notMovedMessage(preflight.has(PreflightFinding.Level.RISK) && !force, isInteractive()));
+        return ExitCodes.PROBLEM_FOUND;
     }
 
-    /** The end is reported before the signal is closed, because after Ctrl-C the process ends there. */
-    @SuppressWarnings("try") // the signal is only to be caught meanwhile
-    private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
-        MoveProgress progress = replicated ? MoveProgress.ofRefill(terminal) : new MoveProgress(terminal, named);
+    /**
+     * Runs the mover. The result is printed before the signal handler is closed, because after Ctrl-C closing it lets
+     * the JVM exit.
+     */
+    @SuppressWarnings("try") // the signal handler only needs to stay open
+    private int run(
+            TopologyLocation storeName, TopologySource source, MoveOptions options, Function<Mover, MoveOutcome> work) {
+        MoveProgress progress =
+                replicated ? MoveProgress.forReplicated(terminal) : new MoveProgress(terminal, knownBigKeys);
         try (MoveReporter reporter = new MoveReporter(
-                        reported.stream()
-                                .flatMap(each -> MoveReporter.nodesOf(each).stream())
+                        progressTopologies.stream()
+                                .flatMap(topology -> MoveReporter.nodesOf(topology).stream())
                                 .toList(),
-                        trust.addTo(NodeOptions.of("clockwise")));
-                Mover mover = Mover.open(source, options.withProgress(new ReportedProgress(progress, reporter)));
-                EndSignal signal = new EndSignal(mover::stop)) {
+                        trust.applyTo(NodeOptions.of("clockwise")));
+                Mover mover = Mover.open(source, options.withProgress(new PublishingProgress(progress, reporter)));
+                ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             Revision before = source.current();
-            Outcome outcome;
+            MoveOutcome outcome;
             try (progress) {
-                outcome = keepingComments(origin, before, () -> work.apply(mover), progress::line);
+                outcome = runWithCommentBackup(storeName, before, () -> work.apply(mover), progress::printLine);
             }
-            report.add(outcome);
-            printJson(origin, outcome.end().name().toLowerCase(Locale.ROOT));
-            show(() -> text.outcome(outcome, goal.namesOrigin() ? origin : null, before));
-            text.problem(outcome, origin);
+            jsonReport.add(outcome);
+            printJson(storeName, outcome.status().name().toLowerCase(Locale.ROOT));
+            printText(() -> text.printOutcome(outcome, targetOptions.hasExplicitStore() ? storeName : null, before));
+            text.printProblem(outcome, storeName);
             if (outcome.originalsKept()) {
-                return Exit.FOUND;
+                return ExitCodes.PROBLEM_FOUND;
             }
-            return switch (outcome.end()) {
-                case MOVED -> Exit.FINE;
-                case CANCELLED -> goal.cancels() ? Exit.FINE : Exit.FOUND;
-                case OVERTAKEN -> Exit.FOUND;
-                case FAILED -> Exit.FAULT;
+            return switch (outcome.status()) {
+                case MOVED -> ExitCodes.OK;
+                case CANCELLED -> targetOptions.isCancel() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
+                case OVERTAKEN -> ExitCodes.PROBLEM_FOUND;
+                case FAILED -> ExitCodes.ERROR;
             };
         }
     }
 
-    private Outcome keepingComments(
-            TopologyName origin, Revision before, Supplier<Outcome> work, Consumer<String> notes) {
-        Path file = origin.file();
-        if (file == null || !report.hasPlan()) {
+    private MoveOutcome runWithCommentBackup(
+            TopologyLocation storeName, Revision before, Supplier<MoveOutcome> work, Consumer<String> notes) {
+        Path file = storeName.file();
+        if (file == null || !jsonReport.hasPlan()) {
             return work.get();
         }
-        List<Outcome> outcome = new ArrayList<>();
-        Publisher.replaceFile(file, before.version(), () -> outcome.add(work.get()), notes);
+        List<MoveOutcome> outcome = new ArrayList<>();
+        TopologyPublisher.replaceFile(file, before.version(), () -> outcome.add(work.get()), notes);
         return outcome.get(0);
     }
 
-    private void show(Runnable printing) {
+    private void printText(Runnable printing) {
         if (!json) {
-            terminal.printEvenUnread(printing);
+            terminal.printIgnoringBrokenPipe(printing);
         }
     }
 
-    private void printJson(TopologyName origin, String end) {
+    private void printJson(TopologyLocation storeName, String status) {
         if (json) {
-            terminal.printEvenUnread(() -> Json.write(terminal.out(), out -> report.write(origin, end, out)));
+            terminal.printIgnoringBrokenPipe(
+                    () -> Json.write(terminal.out(), out -> jsonReport.write(storeName, status, out)));
         }
     }
 }

@@ -1,55 +1,55 @@
 package dev.clockwise.cli.move;
 
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.plan.Plan;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.ChangePlan;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.topology.json.Json;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the parts of {@code move --json}. A part that the command has not reached is null. */
+/** Collects and writes the sections of {@code move --json}. Sections for stages that were not reached are null. */
 final class MoveJson {
 
-    private @Nullable Plan plan;
+    private @Nullable ChangePlan plan;
     private @Nullable Preflight preflight;
-    private @Nullable Outcome outcome;
+    private @Nullable MoveOutcome outcome;
 
-    void add(Plan part) {
-        plan = part;
+    void add(ChangePlan section) {
+        plan = section;
     }
 
-    void add(Preflight part) {
-        preflight = part;
+    void add(Preflight section) {
+        preflight = section;
     }
 
-    void add(Outcome part) {
-        outcome = part;
+    void add(MoveOutcome section) {
+        outcome = section;
     }
 
     boolean hasPlan() {
         return plan != null;
     }
 
-    void write(TopologyName origin, String end, Json json) {
-        json.text("name", origin.toString()).text("end", end);
-        json.objectOrNull("plan", plan, part -> part.write(json));
-        json.objectOrNull("preflight", preflight, part -> writePreflight(part, json));
-        json.objectOrNull("outcome", outcome, part -> writeOutcome(part, json));
+    void write(TopologyLocation storeName, String status, Json json) {
+        json.text("name", storeName.toString()).text("end", status);
+        json.objectOrNull("plan", plan, section -> section.write(json));
+        json.objectOrNull("preflight", preflight, section -> writePreflight(section, json));
+        json.objectOrNull("outcome", outcome, section -> writeOutcome(section, json));
     }
 
     private static void writePreflight(Preflight preflight, Json json) {
-        json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).flag("sawAll", preflight.sawAll());
+        json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).flag("sawAll", preflight.exact());
         json.objects(
                 "bigKeys",
                 preflight.bigKeys(),
-                big -> json.key(big.key(), 0, big.key().length)
-                        .text("type", big.type())
-                        .number("elements", big.elements())
-                        .number("bytes", big.bytes())
-                        .number("heldMillis", millis(big.copyTime())));
+                bigKey -> json.key(bigKey.key(), 0, bigKey.key().length)
+                        .text("type", bigKey.type())
+                        .number("elements", bigKey.elements())
+                        .number("bytes", bigKey.bytes())
+                        .number("heldMillis", millis(bigKey.copyTime())));
         json.objects(
                 "gains",
                 preflight.gains(),
@@ -57,7 +57,7 @@ final class MoveJson {
         writeFindings(preflight.findings(), json);
     }
 
-    static void writeFindings(List<Finding> findings, Json json) {
+    static void writeFindings(List<PreflightFinding> findings, Json json) {
         json.objects(
                 "findings",
                 findings,
@@ -66,7 +66,7 @@ final class MoveJson {
                         .text("text", finding.text()));
     }
 
-    private static void writeOutcome(Outcome outcome, Json json) {
+    private static void writeOutcome(MoveOutcome outcome, Json json) {
         json.number("version", outcome.revision().version())
                 .number("storedReplicas", outcome.revision().storedReplicas())
                 .text("problem", outcome.problem())
@@ -77,7 +77,7 @@ final class MoveJson {
                 .number("removed", outcome.removed())
                 .number("holdMillis", millis(outcome.hold()))
                 .number("pauseMillis", millis(outcome.pause()))
-                .number("tookMillis", millis(outcome.took()))
+                .number("tookMillis", millis(outcome.duration()))
                 .number("attempts", outcome.attempts())
                 .array("notes", outcome.notes(), json::text);
     }

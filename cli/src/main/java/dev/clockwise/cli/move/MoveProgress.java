@@ -3,10 +3,10 @@ package dev.clockwise.cli.move;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Copied;
-import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.Step;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -17,138 +17,147 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Reports on standard error how a move goes on: a line for each step, and its figures below. A terminal rewrites the figures.
- * A pipe gets them every five seconds. A thread of its own prints, so a blocked terminal cannot make the hold longer.
+ * Shows the progress of a move on standard error: one line per step, followed by a status line. The status line is
+ * redrawn on a terminal and printed every five seconds otherwise. Printing uses a separate thread, so a blocked
+ * terminal cannot prolong the request pause at cutover.
  */
-public final class MoveProgress implements Progress, AutoCloseable {
+public final class MoveProgress implements MoveListener, AutoCloseable {
 
-    private static final long PIPE_NANOS = 5_000_000_000L;
-    private static final String ERASE = "\r\u001b[K";
-    private static final int BAR = 10;
-    private static final int LISTED = 10;
+    private static final long PIPE_INTERVAL_NANOS = 5_000_000_000L;
+    private static final String ERASE_LINE = "\r\u001b[K";
+    private static final int BAR_WIDTH = 10;
+    private static final int BIG_KEY_NOTE_LIMIT = 10;
 
-    /** The first batches are slow, so they say little about the time left. */
-    private static final long WARM_NANOS = 1_000_000_000L;
+    /** No time estimate is shown during this period, because the first batches are unusually slow. */
+    private static final long WARMUP_NANOS = 1_000_000_000L;
 
     private final Terminal terminal;
-    private final boolean refill;
+    private final boolean replicated;
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
-    private final Set<String> named = new HashSet<>();
-    private int reportedKeys;
+    private final Set<String> reportedBigKeys = new HashSet<>();
+    private int bigKeyNotes;
     private Duration longestReported = Duration.ZERO;
     private Step step = Step.BEGIN;
     private long copiedKeys;
-    private long begunAt;
-    private long reportedAt;
+    private long stepStartNanos;
+    private long lastReportNanos;
 
-    /** {@code known} are the big keys that the user has heard of. */
-    MoveProgress(Terminal terminal, List<BigKey> known) {
+    /** Creates a display that does not report {@code knownBigKeys} again. */
+    MoveProgress(Terminal terminal, List<BigKey> knownBigKeys) {
         this(terminal, false);
-        known.forEach(big -> named.add(big.name()));
+        knownBigKeys.forEach(bigKey -> reportedBigKeys.add(bigKey.name()));
     }
 
-    private MoveProgress(Terminal terminal, boolean refill) {
+    private MoveProgress(Terminal terminal, boolean replicated) {
         this.terminal = terminal;
-        this.refill = refill;
+        this.replicated = replicated;
     }
 
-    /** For keys that have replicas. How many will be copied or deleted is not known. */
-    public static MoveProgress ofRefill(Terminal terminal) {
+    /** Creates a display for a replicated topology, where the total number of keys is not known in advance. */
+    public static MoveProgress forReplicated(Terminal terminal) {
         return new MoveProgress(terminal, true);
     }
 
     @Override
-    public void step(Step next) {
+    public void onStep(Step next) {
         step = next;
-        begunAt = terminal.clock().getAsLong();
-        reportedAt = begunAt;
+        stepStartNanos = terminal.clock().getAsLong();
+        lastReportNanos = stepStartNanos;
         switch (next) {
-            case CLEAN -> line(refill ? "preparing the servers and the routers" : "preparing the new owners");
+            case CLEAN -> printLine(replicated ? "preparing the servers and the routers" : "preparing the new owners");
             case COPY ->
-                line(refill ? "copying the keys to the nodes that lack them" : "copying, while the old owners serve");
-            case COMPARE -> line("comparing the copy with the original");
-            case PERSIST -> line("waiting until the copy is on disk");
-            case PAUSE -> line("copying big keys, while their writes wait");
-            case HOLD -> line("switching the routers");
-            case REMOVE -> line("deleting leftover keys");
-            case CANCEL -> line("cancelling");
+                printLine(
+                        replicated
+                                ? "copying keys to the nodes that are missing them"
+                                : "copying keys while the old owners keep serving");
+            case COMPARE -> printLine("comparing the copy with the original");
+            case PERSIST -> printLine("waiting until the copy is on disk");
+            case PAUSE -> printLine("copying big keys while writes to them are paused");
+            case HOLD -> printLine("switching the routers");
+            case REMOVE -> printLine("deleting leftover keys");
+            case CANCEL -> printLine("cancelling");
             case BEGIN, SEAL, LAST_COPY, SWITCH -> {}
         }
     }
 
     @Override
-    public void copied(Copied copied) {
-        boolean warm = terminal.clock().getAsLong() - begunAt >= WARM_NANOS;
-        String rest = ", " + Wording.bytes(copied.bytes())
-                + (warm ? ", " + MoveText.range(copied.soonest(), copied.latest()) + " left" : "");
+    public void onCopyProgress(CopyProgress copied) {
+        boolean warmedUp = terminal.clock().getAsLong() - stepStartNanos >= WARMUP_NANOS;
+        String suffix = ", " + Formatting.bytes(copied.bytes())
+                + (warmedUp ? ", " + MoveText.formatRange(copied.minRemaining(), copied.maxRemaining()) + " left" : "");
         copiedKeys = copied.keys();
-        if (refill) {
-            figures(Wording.plural(copied.keys(), "key") + rest);
+        if (replicated) {
+            updateStatus(Formatting.plural(copied.keys(), "key") + suffix);
         } else if (step == Step.COPY || step == Step.PAUSE) {
-            long all = Math.max(copied.keys(), copied.expectedKeys());
-            String bar = Bars.of((double) copied.keys() / Math.max(1, all), BAR);
-            String keys = copied.keys() == all && copied.waiting() > 0
-                    ? Wording.plural(copied.waiting(), "changed key") + " to catch up"
-                    : Wording.count(copied.keys()) + " of " + Wording.plural(all, "key");
-            figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "") + keys + rest);
+            long totalKeys = Math.max(copied.keys(), copied.expectedKeys());
+            String bar = Bars.of((double) copied.keys() / Math.max(1, totalKeys), BAR_WIDTH);
+            String keys = copied.keys() == totalKeys && copied.waiting() > 0
+                    ? Formatting.plural(copied.waiting(), "changed key") + " to catch up"
+                    : Formatting.count(copied.keys()) + " of " + Formatting.plural(totalKeys, "key");
+            updateStatus(
+                    (terminal.stderrIsTty() ? bar + "·".repeat(BAR_WIDTH - bar.length()) + " " : "") + keys + suffix);
         }
     }
 
-    /** After the first few, only a much slower key is news. */
+    /**
+     * Reports a newly found big key. After the first few, a key is reported only if it takes over twice as long to copy
+     * as any before it.
+     */
     @Override
-    public void found(BigKey big) {
-        Duration time = big.copyTime();
-        if ((reportedKeys < LISTED || time.compareTo(longestReported.multipliedBy(2)) > 0) && named.add(big.name())) {
-            reportedKeys++;
+    public void onBigKey(BigKey bigKey) {
+        Duration time = bigKey.copyTime();
+        if ((bigKeyNotes < BIG_KEY_NOTE_LIMIT || time.compareTo(longestReported.multipliedBy(2)) > 0)
+                && reportedBigKeys.add(bigKey.name())) {
+            bigKeyNotes++;
             longestReported = Collections.max(List.of(longestReported, time));
-            note("the checks did not see the big key " + big.name() + " (" + big.type() + ", "
-                    + Wording.bytes(big.bytes()) + "): if it keeps changing, its writes will wait for about "
-                    + MoveText.time(time));
+            onNotice("found big key " + bigKey.name() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
+                    + "), which the preflight check missed: if it keeps changing, writes to it will pause for about "
+                    + MoveText.formatDuration(time));
         }
     }
 
     @Override
-    public void removed(long keys) {
-        figures(
-                keys <= copiedKeys && !refill
-                        ? Wording.count(keys) + " of " + Wording.plural(copiedKeys, "key") + " deleted"
-                        : Wording.plural(keys, "key") + " deleted");
+    public void onRemoved(long keys) {
+        updateStatus(
+                keys <= copiedKeys && !replicated
+                        ? Formatting.count(keys) + " of " + Formatting.plural(copiedKeys, "key") + " deleted"
+                        : Formatting.plural(keys, "key") + " deleted");
     }
 
     @Override
-    public void note(String line) {
-        line("note: " + line);
+    public void onNotice(String line) {
+        printLine("note: " + line);
     }
 
-    void line(String text) {
+    void printLine(String text) {
         printer.execute(() -> {
-            rewrite("");
-            terminal.report(text);
+            redraw("");
+            terminal.printErr(text);
         });
     }
 
-    void figures(String text) {
+    void updateStatus(String text) {
         long now = terminal.clock().getAsLong();
-        if (terminal.errorScreen()) {
-            printer.execute(() -> rewrite(Wording.cut("  " + text, terminal.columns() - 1)));
-        } else if (now - reportedAt >= PIPE_NANOS) {
-            reportedAt = now;
-            line("  " + text);
+        if (terminal.stderrIsTty()) {
+            printer.execute(() -> redraw(Formatting.truncate("  " + text, terminal.columns() - 1)));
+        } else if (now - lastReportNanos >= PIPE_INTERVAL_NANOS) {
+            lastReportNanos = now;
+            printLine("  " + text);
         }
     }
 
-    private void rewrite(String text) {
-        if (terminal.errorScreen()) {
-            terminal.error().print(ERASE + text);
+    private void redraw(String text) {
+        if (terminal.stderrIsTty()) {
+            terminal.error().print(ERASE_LINE + text);
             terminal.error().flush();
         }
     }
 
-    /** Waits until all is printed. */
+    /** Waits until all pending output has been printed. */
     @Override
     public void close() {
-        CompletableFuture.runAsync(() -> rewrite(""), printer).join();
+        CompletableFuture.runAsync(() -> redraw(""), printer).join();
         printer.shutdown();
     }
 }

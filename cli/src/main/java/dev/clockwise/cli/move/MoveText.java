@@ -2,20 +2,20 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.plan.Plan;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -23,13 +23,13 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Informs people what a move will do, and how it has ended. */
+/** Prints the plan, preflight results and outcome of a move as text. */
 final class MoveText {
 
-    private static final int LISTED = 10;
+    private static final int MAX_ROWS = 10;
 
-    /** Busy servers and a real network make a copy up to about so many times slower. */
-    private static final int SLOWER = 4;
+    /** Approximate factor by which busy servers and network latency can slow down the copy. */
+    private static final int MAX_SLOWDOWN = 4;
 
     private final Terminal terminal;
 
@@ -37,7 +37,7 @@ final class MoveText {
         this.terminal = terminal;
     }
 
-    void plan(Plan plan, Topology before, Topology after) {
+    void printPlan(ChangePlan plan, Topology before, Topology after) {
         if (plan.changesOwners() || plan.changesCopies()) {
             plan.print(terminal);
         } else {
@@ -45,183 +45,193 @@ final class MoveText {
         }
         String warning = plan.warning();
         if (warning != null && before.rule().equals(after.rule())) {
-            terminal.line(Styled.warning(warning));
+            terminal.println(Styled.warning(warning));
         }
-        terminal.line();
+        terminal.println();
         for (Node node : after.nodes()) {
             String server = MovingKeys.server(node);
-            Optional<String> old = before.node(node.id()).map(MovingKeys::server);
-            if (old.isEmpty()) {
-                terminal.line(node.id() + " is the server at " + server + ".");
-            } else if (!old.get().equals(server)) {
-                terminal.line(
+            Optional<String> oldServer = before.node(node.id()).map(MovingKeys::server);
+            if (oldServer.isEmpty()) {
+                terminal.println(node.id() + " is the server at " + server + ".");
+            } else if (!oldServer.get().equals(server)) {
+                terminal.println(
                         Styled.bold("All keys of " + node.id() + " move"),
-                        " from " + old.get() + " to " + server + ".");
+                        " from " + oldServer.get() + " to " + server + ".");
             }
         }
     }
 
-    void preflight(Preflight preflight, Throttle throttle, boolean replicated) {
-        if (!preflight.has(Finding.Level.REFUSED)) {
-            Duration soonest = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
-            Duration latest = soonest.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(SLOWER - 1));
-            terminal.line(
-                    Styled.bold("To copy: " + Wording.plural(preflight.keys(), "key")),
-                    preflight.sawAll() ? " (counted)" : " (estimated)",
-                    ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest)
-                            + ".");
+    void printPreflight(Preflight preflight, Throttle throttle, boolean replicated) {
+        if (!preflight.has(PreflightFinding.Level.REFUSED)) {
+            Duration minDuration = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
+            Duration maxDuration =
+                    minDuration.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(MAX_SLOWDOWN - 1));
+            terminal.println(
+                    Styled.bold("To copy: " + Formatting.plural(preflight.keys(), "key")),
+                    preflight.exact() ? " (counted)" : " (estimated)",
+                    ", about " + Formatting.bytes(preflight.bytes()) + " of memory. Expect "
+                            + formatRange(minDuration, maxDuration) + ".");
             if (replicated) {
-                gains(preflight.gains());
+                printGains(preflight.gains());
             }
-            bigKeys(preflight);
+            printBigKeys(preflight);
         }
         if (preflight.findings().isEmpty()) {
-            terminal.line("No finding on versions, memory, eviction, disks, rights, databases or clients.");
+            terminal.println(
+                    "Preflight checks passed: versions, memory, eviction, disks, permissions, databases and clients.");
         }
-        for (Finding finding : preflight.findings()) {
-            terminal.line(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
+        for (PreflightFinding finding : preflight.findings()) {
+            terminal.println(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
         }
-        terminal.line();
+        terminal.println();
     }
 
-    /** The line for a plan that was not accepted. {@code asked} tells whether a person could answer. */
-    static String notMoved(boolean risky, boolean asked) {
+    /**
+     * Returns the message for a plan that was not confirmed. {@code interactive} is true if the user could be prompted.
+     */
+    static String notMovedMessage(boolean risky, boolean interactive) {
         String remedy = risky
-                ? ": remove each risk, or add --force to accept it"
-                : asked ? "" : ": add --yes to accept this plan";
+                ? ": resolve the risks, or add --force to accept them"
+                : interactive ? "" : ": add --yes to accept this plan";
         return "not moved" + remedy + "; nothing was changed";
     }
 
-    static String level(Finding finding) {
+    static String level(PreflightFinding finding) {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 
-    private void gains(List<Preflight.Gain> gains) {
+    private void printGains(List<Preflight.Gain> gains) {
         if (gains.isEmpty()) {
             return;
         }
-        Table table = new Table("NODE", ">GAINS KEYS", ">MEMORY");
+        TextTable table = new TextTable("NODE", ">GAINS KEYS", ">MEMORY");
         gains.stream()
                 .sorted(Comparator.comparing(Preflight.Gain::bytes).reversed())
-                .limit(LISTED)
-                .forEach(gain ->
-                        table.row(Wording.id(gain.node()), Wording.count(gain.keys()), Wording.bytes(gain.bytes())));
-        terminal.line();
-        table.note(more(gains)).print(terminal);
-        terminal.line();
+                .limit(MAX_ROWS)
+                .forEach(gain -> table.addRow(
+                        Formatting.id(gain.node()), Formatting.count(gain.keys()), Formatting.bytes(gain.bytes())));
+        terminal.println();
+        table.addNote(omittedRowsNote(gains)).print(terminal);
+        terminal.println();
     }
 
-    static String more(List<?> all) {
-        return all.size() > LISTED ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)" : "";
+    static String omittedRowsNote(List<?> rows) {
+        return rows.size() > MAX_ROWS
+                ? "and " + Formatting.count(rows.size() - MAX_ROWS) + " more (--json lists all)"
+                : "";
     }
 
-    private void bigKeys(Preflight preflight) {
-        List<BigKey> all = preflight.bigKeys();
-        if (!all.isEmpty()) {
-            terminal.line();
-            Table table = new Table("BIG KEY", "TYPE", ">ELEMENTS", ">MEMORY", ">HELD ABOUT");
-            all.stream()
-                    .limit(LISTED)
-                    .forEach(big -> table.row(
-                            big.name(),
-                            big.type() + (big.whole() ? ", copied whole" : ""),
-                            big.elements() == 0 ? "-" : Wording.count(big.elements()),
-                            Wording.bytes(big.bytes()),
-                            time(big.copyTime())));
-            table.note(more(all))
-                    .note(
-                            "Only a big key that keeps changing is held, and only its writes wait. The times of such keys add up.")
+    private void printBigKeys(Preflight preflight) {
+        List<BigKey> bigKeys = preflight.bigKeys();
+        if (!bigKeys.isEmpty()) {
+            terminal.println();
+            TextTable table = new TextTable("BIG KEY", "TYPE", ">ELEMENTS", ">MEMORY", ">HELD ABOUT");
+            bigKeys.stream()
+                    .limit(MAX_ROWS)
+                    .forEach(bigKey -> table.addRow(
+                            bigKey.name(),
+                            bigKey.type() + (bigKey.whole() ? ", copied whole" : ""),
+                            bigKey.elements() == 0 ? "-" : Formatting.count(bigKey.elements()),
+                            Formatting.bytes(bigKey.bytes()),
+                            formatDuration(bigKey.copyTime())));
+            table.addNote(omittedRowsNote(bigKeys))
+                    .addNote("Writes to a big key are paused only if it keeps changing; reads continue."
+                            + " The pauses of several such keys add up.")
                     .print(terminal);
-            terminal.line();
+            terminal.println();
         }
-        if (!preflight.sawAll()) {
-            terminal.line("A sample can miss a big key: --all-keys looks at every key.");
+        if (!preflight.exact()) {
+            terminal.println("Sampling can miss big keys: use --all-keys to scan every key.");
         }
     }
 
-    /** {@code origin} is null if the command line has not named it. */
-    void outcome(Outcome outcome, @Nullable TopologyName origin, Revision before) {
-        if (outcome.end() == Outcome.End.FAILED || outcome.end() == Outcome.End.OVERTAKEN) {
+    /** Prints the outcome. {@code storeName} is null if the command line did not specify the store. */
+    void printOutcome(MoveOutcome outcome, @Nullable TopologyLocation storeName, Revision before) {
+        if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
             return;
         }
-        boolean moved = outcome.end() == Outcome.End.MOVED;
-        String deleted = "Deleted " + Wording.plural(outcome.removed(), "leftover key") + ".";
-        // A failover may have raised the version meanwhile.
-        boolean idle = before.storedReplicas() > 1 && before.next().isEmpty() && outcome.attempts() == 0;
-        if (idle || outcome.revision().equals(before)) {
-            terminal.line(
-                    Styled.bold(moved ? "Nothing to move. " : "No move is under way. "),
-                    "The nodes of version " + outcome.revision().version() + " serve. " + deleted);
+        boolean moved = outcome.status() == MoveOutcome.Status.MOVED;
+        String deleted = "Deleted " + Formatting.plural(outcome.removed(), "leftover key") + ".";
+        // Comparing revisions is not enough, because a failover may have raised the version.
+        boolean noMoveAttempted = before.storedReplicas() > 1 && before.next().isEmpty() && outcome.attempts() == 0;
+        if (noMoveAttempted || outcome.revision().equals(before)) {
+            terminal.println(
+                    Styled.bold(moved ? "Nothing to move. " : "No move is in progress. "),
+                    "Version " + outcome.revision().version() + " is active. " + deleted);
             return;
         }
-        terminal.line();
+        terminal.println();
         if (moved && outcome.attempts() > 0) {
             int copies = outcome.revision().storedReplicas();
             boolean replicated = copies > 1 || before.storedReplicas() > 1;
-            terminal.line(
-                    Styled.bold((replicated ? "Copied " : "Moved ") + Wording.plural(outcome.keys(), "key") + " in "
-                            + time(outcome.took()) + "."),
-                    " Their commands were held for " + time(outcome.hold()) + ".",
-                    outcome.pause().isZero() ? "" : " Writes of big keys waited " + time(outcome.pause()) + ".");
-            terminal.line("Sent " + Wording.bytes(outcome.bytes())
-                    + (replicated ? "" : ", compared " + Wording.plural(outcome.compared(), "value")) + ", deleted "
-                    + Wording.plural(outcome.removed(), "leftover key") + ".");
+            terminal.println(
+                    Styled.bold((replicated ? "Copied " : "Moved ") + Formatting.plural(outcome.keys(), "key") + " in "
+                            + formatDuration(outcome.duration()) + "."),
+                    " Requests for them were paused for " + formatDuration(outcome.hold()) + ".",
+                    outcome.pause().isZero()
+                            ? ""
+                            : " Writes to big keys were paused for " + formatDuration(outcome.pause()) + ".");
+            terminal.println("Sent " + Formatting.bytes(outcome.bytes())
+                    + (replicated ? "" : ", compared " + Formatting.plural(outcome.compared(), "value")) + ", deleted "
+                    + Formatting.plural(outcome.removed(), "leftover key") + ".");
             if (replicated) {
-                terminal.line(SyncState.summary(outcome.revision()));
+                terminal.println(ReplicationStatus.summary(outcome.revision()));
             }
-            terminal.line(
-                    "The topology has epoch " + outcome.revision().topology().epoch() + " now, and version "
-                            + outcome.revision().version() + ".");
+            terminal.println("The topology is now at epoch "
+                    + outcome.revision().topology().epoch() + ", version "
+                    + outcome.revision().version() + ".");
             if (outcome.problem() == null) {
-                terminal.line("To go back: "
+                terminal.println("To undo: "
                         + command(
-                                origin,
+                                storeName,
                                 replicated && copies == 1
                                         ? "--reverse --replicas " + before.storedReplicas()
                                         : "--reverse"));
             }
         } else {
-            terminal.line(Styled.bold("The move is cancelled."), " The old owners serve all keys. " + deleted);
+            terminal.println(Styled.bold("The move was cancelled."), " The old owners serve all keys. " + deleted);
         }
     }
 
-    /** On standard error, so it is reported beside JSON too. */
-    void problem(Outcome outcome, TopologyName origin) {
+    /** Prints any problem to standard error, so that it also appears with {@code --json}. */
+    void printProblem(MoveOutcome outcome, TopologyLocation storeName) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
-            terminal.warn("Delete nothing yet. Follow \"A new server has lost its keys\" in docs/failures.md.");
+            terminal.warn("Do not delete anything yet. Follow \"A new server has lost its keys\" in docs/failures.md.");
         } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
-            switch (outcome.end()) {
-                case FAILED, OVERTAKEN -> terminal.report("clockwise move: " + outcome.problem());
+            switch (outcome.status()) {
+                case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
-                    terminal.warn("warning: " + outcome.problem() + "; to delete them, run " + command(origin, remedy));
+                    terminal.warn("warning: " + outcome.problem() + "; to delete the leftover keys, run "
+                            + command(storeName, remedy));
             }
         }
     }
 
-    static String command(@Nullable TopologyName origin, String option) {
-        return "clockwise move " + (origin == null ? "" : "-t " + Wording.shell(origin.toString()) + " ") + option;
+    static String command(@Nullable TopologyLocation storeName, String option) {
+        return "clockwise move " + (storeName == null ? "" : "-t " + Formatting.shellQuote(storeName.toString()) + " ")
+                + option;
     }
 
-    /** {@code 12 ms}, {@code 2.5 s}, {@code 4 min}. */
-    static String time(Duration time) {
-        long millis = time.plusNanos(999_999).toMillis();
+    /** Formats a duration, such as {@code 12 ms}, {@code 2.5 s} or {@code 4 min}. */
+    static String formatDuration(Duration duration) {
+        long millis = duration.plusNanos(999_999).toMillis();
         return millis < 1000
                 ? millis + " ms"
-                : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : roughly(time);
+                : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : formatRounded(duration);
     }
 
-    /** {@code 3 s to 12 s}. */
-    static String range(Duration soonest, Duration latest) {
-        return roughly(soonest).equals(roughly(latest))
-                ? "about " + roughly(latest)
-                : roughly(soonest) + " to " + roughly(latest);
+    /** Formats a range of durations, such as {@code 3 s to 12 s}. */
+    static String formatRange(Duration minDuration, Duration maxDuration) {
+        return formatRounded(minDuration).equals(formatRounded(maxDuration))
+                ? "about " + formatRounded(maxDuration)
+                : formatRounded(minDuration) + " to " + formatRounded(maxDuration);
     }
 
-    private static String roughly(Duration time) {
-        return time.toMinutes() < 2
-                ? (time.toSeconds() + 1) + " s"
-                : Wording.count(time.plusSeconds(30).toMinutes()) + " min";
+    private static String formatRounded(Duration duration) {
+        return duration.toMinutes() < 2
+                ? (duration.toSeconds() + 1) + " s"
+                : Formatting.count(duration.plusSeconds(30).toMinutes()) + " min";
     }
 }

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.move;
 
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** {@code --throttle}: how much a move may disturb the servers. */
+/** The {@code --throttle} option, which limits the load that a move puts on the servers. */
 final class ThrottleOption {
 
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|keys/s|MB/s)");
@@ -18,28 +18,28 @@ final class ThrottleOption {
     @Option(
             names = "--throttle",
             paramLabel = "LIMITS",
-            description =
-                    "Limits, separated by commas: 5000keys/s, 20MB/s, or how long a client may wait behind a batch of the move (default 0.25ms). ")
+            description = "Comma-separated limits: a key rate (5000keys/s), a byte rate (20MB/s), or the"
+                    + " latency that one copy batch may add to client requests (default 0.25ms).")
     private List<String> limits = List.of();
 
     Throttle throttle() {
         Duration delay = Throttle.DEFAULT.delay();
-        long keys = 0;
-        long bytes = 0;
+        long keysPerSecond = 0;
+        long bytesPerSecond = 0;
         for (String limit :
-                limits.stream().flatMap(each -> Stream.of(each.split(",", -1))).toList()) {
-            Matcher parts = LIMIT.matcher(limit.strip());
-            double number = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
+                limits.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList()) {
+            Matcher matcher = LIMIT.matcher(limit.strip());
+            double number = matcher.matches() ? Double.parseDouble(matcher.group(1)) : 0;
             if (number == 0) {
-                throw new Fault("--throttle must be a number above 0 with its unit (was " + Wording.quoted(limit)
-                        + "): write 5000keys/s, 20MB/s or 0.2ms; nothing was changed");
+                throw new CliException("--throttle must be a positive number with a unit (was "
+                        + Formatting.quoted(limit) + "): for example 5000keys/s, 20MB/s or 0.2ms; nothing was changed");
             }
-            switch (parts.group(2)) {
+            switch (matcher.group(2)) {
                 case "ms" -> delay = Duration.ofNanos(Math.round(number * 1e6));
-                case "MB/s" -> bytes = Math.round(number * 1e6);
-                default -> keys = (long) Math.ceil(number);
+                case "MB/s" -> bytesPerSecond = Math.round(number * 1e6);
+                default -> keysPerSecond = (long) Math.ceil(number);
             }
         }
-        return new Throttle(delay, keys, bytes);
+        return new Throttle(delay, keysPerSecond, bytesPerSecond);
     }
 }

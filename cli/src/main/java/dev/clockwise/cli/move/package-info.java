@@ -1,7 +1,8 @@
 /**
- * The verb {@code move}. {@code MoveCommand} runs the steps: plan, pre-flight, question, move. {@code GoalOptions} says which
- * topology is wanted, and {@code ThrottleOption} how fast. {@code MoveProgress} describes how it goes on. <b>The text is made in
- * {@code MoveText}</b>, the JSON in {@code MoveJson}. The module {@code mover} does the work.
+ * The {@code move} subcommand. {@code MoveCommand} shows the plan, runs preflight checks, asks for confirmation and
+ * then runs the move, which the {@code mover} module implements. {@code MoveTargetOptions} selects the target topology
+ * and {@code ThrottleOption} limits the speed. {@code MoveProgress} shows progress; {@code MoveText} and
+ * {@code MoveJson} render the results.
  */
 @NullMarked
 package dev.clockwise.cli.move;

@@ -4,17 +4,19 @@ import dev.clockwise.Topology;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option {@code -n}: how many copies a key has. */
+/** The {@code -n} option, which sets how many nodes to list for each key. */
 public final class CopiesOption {
 
     @Option(
             names = {"-n", "--copies"},
             paramLabel = "R",
-            description = "How many replicas a key has, each on another node (default: the topology's replicas).")
+            description = "Number of distinct nodes to list for each key (default: the topology's replicas).")
     private @Nullable String copies;
 
-    /** The number that was given, or else the replicas of the topology. */
+    /** Returns the option's value, defaulting to the topology's replication factor. */
     public int orReplicasOf(Topology topology) {
-        return copies == null ? topology.replicas() : Numbers.whole("-n", copies, 1, Topology.MAX_REPLICAS, "3");
+        return copies == null
+                ? topology.replicas()
+                : NumericOptions.parseInt("-n", copies, 1, Topology.MAX_REPLICAS, "3");
     }
 }

@@ -3,20 +3,20 @@ package dev.clockwise.cli.options;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Revision;
 
-/** A topology, with the name that reports give it. */
+/** A topology revision with its display name. */
 public record NamedTopology(String name, Revision revision) {
 
-    /** The topology in a file or a store. */
-    public static NamedTopology read(TopologyName name) {
-        return new NamedTopology(name.shown(), name.read());
+    /** Reads a topology from a file or store. */
+    public static NamedTopology read(TopologyLocation name) {
+        return new NamedTopology(name.displayName(), name.read());
     }
 
-    /** Named such as {@code version 4}. */
+    /** Names a revision after its version, such as {@code version 4}. */
     public static NamedTopology byVersion(Revision revision) {
         return new NamedTopology("version " + revision.version(), revision);
     }
 
-    /** Who owns the keys now, also during a move. */
+    /** Returns the topology that currently owns the keys. During a move, this is the one before cutover. */
     public Topology topology() {
         return revision.topology();
     }

@@ -2,11 +2,11 @@ package dev.clockwise.cli.options;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.Arguments;
-import dev.clockwise.cli.keys.Blanks;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.keys.KeyArguments;
+import dev.clockwise.cli.keys.Whitespace;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,86 +15,95 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lists in flags, as people type them. Commas divide, and blanks around an item or an equals sign do not count. A stored
- * id may hold commas and blanks, so an argument that names a node exactly is taken as it stands.
+ * Parses comma-separated node lists in command-line options. Whitespace around items and equals signs is ignored.
+ * Existing ids may contain commas and whitespace, so an argument that exactly matches a node is not split.
  */
 public final class NodeLists {
 
-    /** What people type between ids instead of a comma, besides blanks. */
+    /** Characters other than whitespace that users mistakenly type instead of a comma. */
     private static final String OTHER_SEPARATORS = ";|，、";
 
-    /** What is left of quotes or brackets around a list. The brackets of an IPv6 address are a pair. */
-    private static final Pattern WRAPPED = Pattern.compile("['\"‘“].*|.*['\"’”]|\\[[^]]*|[^\\[]*]");
+    /**
+     * Matches an item left with a quote or an unbalanced bracket after splitting. Does not match the balanced brackets
+     * of an IPv6 address.
+     */
+    private static final Pattern STRAY_QUOTE_OR_BRACKET = Pattern.compile("['\"‘“].*|.*['\"’”]|\\[[^]]*|[^\\[]*]");
 
-    /** An {@code ID=VALUE} of a flag. */
+    /** One {@code ID=VALUE} item of an option. */
     public record Setting(String id, String value) {}
 
     private NodeLists() {}
 
-    /** The items of a list. */
-    public static List<String> items(String option, String list) {
-        return Stream.of(Arguments.text(option, list).split(",", -1))
-                .map(Blanks::strip)
+    /** Splits a list at commas and trims the items. */
+    public static List<String> split(String option, String list) {
+        return Stream.of(KeyArguments.requireUtf8(option, list).split(",", -1))
+                .map(Whitespace::strip)
                 .toList();
     }
 
-    /** The nodes of {@code --nodes}. If commas divide the list, an id that looks like several gets only a warning. */
-    static List<Node> inline(String option, String list, Terminal terminal) {
-        List<String> items = items(option, list);
+    /**
+     * Parses {@code --nodes}. An id that looks mistyped is an error if it is the only item, and a warning otherwise.
+     */
+    static List<Node> parseInlineNodes(String option, String list, Terminal terminal) {
+        List<String> items = split(option, list);
         if (list.endsWith(",")) {
-            throw new Fault(option + " ends with a comma (was " + Wording.quoted(list)
-                    + "): remove it, or put the list in quotes if blanks follow its commas");
+            throw new CliException(option + " ends with a comma (was " + Formatting.quoted(list)
+                    + "): remove it, or quote the list if it contains spaces");
         }
-        Optional<String> doubt = doubt(option, items, c -> false);
-        if (doubt.isPresent() && items.size() == 1) {
-            throw new Fault(doubt.get());
+        Optional<String> typo = findLikelyTypo(option, items, c -> false);
+        if (typo.isPresent() && items.size() == 1) {
+            throw new CliException(typo.get());
         }
-        List<Node> nodes = items.stream().map(item -> node(option, item)).toList();
-        doubt.ifPresent(text -> terminal.warn("warning: " + text));
+        List<Node> nodes = items.stream().map(item -> parseNode(option, item)).toList();
+        typo.ifPresent(text -> terminal.warn("warning: " + text));
         return nodes;
     }
 
-    /** The nodes that join. An id may hold another separator only if a present id does. */
-    public static List<Node> joiners(String option, List<String> lists, Topology topology) {
-        List<Node> joiners = new ArrayList<>();
+    /** Parses the nodes to add. A new id may contain a separator-like character only if an existing id does too. */
+    public static List<Node> parseNewNodes(String option, List<String> lists, Topology topology) {
+        List<Node> nodes = new ArrayList<>();
         for (String list : lists) {
-            List<String> items = items(option, list);
-            Optional<String> doubt = doubt(
+            List<String> items = split(option, list);
+            Optional<String> typo = findLikelyTypo(
                     option,
                     items,
                     c -> topology.nodes().stream().anyMatch(node -> node.id().indexOf(c) >= 0));
-            if (doubt.isPresent()) {
-                throw new Fault(doubt.get());
+            if (typo.isPresent()) {
+                throw new CliException(typo.get());
             }
-            items.forEach(item -> joiners.add(node(option, item)));
+            items.forEach(item -> nodes.add(parseNode(option, item)));
         }
-        return joiners;
+        return nodes;
     }
 
-    /** The names of nodes that are in the topology, or are meant to be. */
-    public static List<String> names(String option, List<String> lists, Topology topology) {
+    /** Parses lists of node ids or addresses, without checking that the nodes exist. */
+    public static List<String> parseNames(String option, List<String> lists, Topology topology) {
         return lists.stream()
-                .flatMap(list -> isKnown(list, topology) ? Stream.of(list) : items(option, list).stream())
+                .flatMap(list -> isKnown(list, topology) ? Stream.of(list) : split(option, list).stream())
                 .toList();
     }
 
-    /** The settings of nodes; the last equals sign of each divides. A refusal shows {@code form}. */
-    public static List<Setting> settings(String option, String form, List<String> lists, Topology topology) {
+    /**
+     * Parses {@code ID=VALUE} items, splitting each at its last equals sign. {@code syntax} is shown in error messages.
+     */
+    public static List<Setting> parseSettings(String option, String syntax, List<String> lists, Topology topology) {
         List<Setting> settings = new ArrayList<>();
         for (String list : lists) {
-            int last = Arguments.text(option, list).lastIndexOf('=');
-            boolean one = last > 0
-                    && (isKnown(list.substring(0, last), topology)
-                            || isKnown(Blanks.strip(list.substring(0, last)), topology));
-            for (String item : one ? List.of(list) : List.of(list.split(",", -1))) {
+            int lastEquals = KeyArguments.requireUtf8(option, list).lastIndexOf('=');
+            boolean isSingleSetting = lastEquals > 0
+                    && (isKnown(list.substring(0, lastEquals), topology)
+                            || isKnown(Whitespace.strip(list.substring(0, lastEquals)), topology));
+            for (String item : isSingleSetting ? List.of(list) : List.of(list.split(",", -1))) {
                 int equals = item.lastIndexOf('=');
                 if (equals < 1) {
-                    throw new Fault(option + " must be " + form + " (was \"" + item + "\")");
+                    throw new CliException(option + " must be " + syntax + " (was \"" + item + "\")");
                 }
                 String id = item.substring(0, equals);
-                boolean exact =
-                        one ? isKnown(id, topology) : !isKnown(Blanks.strip(id), topology) && isKnown(id, topology);
-                settings.add(new Setting(exact ? id : Blanks.strip(id), Blanks.strip(item.substring(equals + 1))));
+                boolean exact = isSingleSetting
+                        ? isKnown(id, topology)
+                        : !isKnown(Whitespace.strip(id), topology) && isKnown(id, topology);
+                settings.add(
+                        new Setting(exact ? id : Whitespace.strip(id), Whitespace.strip(item.substring(equals + 1))));
             }
         }
         return settings;
@@ -104,47 +113,50 @@ public final class NodeLists {
         return TopologyOptions.findNode(topology, name).isPresent();
     }
 
-    private static Optional<String> doubt(String option, List<String> items, IntPredicate usual) {
-        String before = "";
+    private static Optional<String> findLikelyTypo(String option, List<String> items, IntPredicate isAllowed) {
+        String previousItem = "";
         for (String item : items) {
             String id = id(item);
-            if (id.chars().anyMatch(c -> (Blanks.is(c) || OTHER_SEPARATORS.indexOf(c) >= 0) && !usual.test(c))) {
-                return Optional.of(option + " has an id that looks like several (" + Wording.quoted(id)
-                        + "): ids are separated by commas; if it is one id, write it in a topology document");
+            if (id.chars()
+                    .anyMatch(c ->
+                            (Whitespace.isWhitespace(c) || OTHER_SEPARATORS.indexOf(c) >= 0) && !isAllowed.test(c))) {
+                return Optional.of(option + " has an id that looks like several ids (" + Formatting.quoted(id)
+                        + "): separate ids with commas; if it is a single id, define it in a topology document");
             }
-            if (WRAPPED.matcher(id).matches() && id.chars().noneMatch(c -> "'\"[]".indexOf(c) >= 0 && usual.test(c))) {
-                return Optional.of(option + " has an id with a quote or a bracket (" + Wording.quoted(id)
-                        + "), which is part of the id: remove it, or write the id in a topology document");
+            if (STRAY_QUOTE_OR_BRACKET.matcher(id).matches()
+                    && id.chars().noneMatch(c -> "'\"[]".indexOf(c) >= 0 && isAllowed.test(c))) {
+                return Optional.of(option + " has an id that contains a quote or bracket (" + Formatting.quoted(id)
+                        + "): remove the character, or define the id in a topology document");
             }
             if (item.matches("[0-9]+")
-                    && before.matches(".*=\\s*[0-9]+")
-                    && !id(before).matches("[0-9]+")) {
-                return Optional.of(option + " names a node " + Wording.quoted(item) + " behind a weight: write "
-                        + Wording.brief(before + "." + item) + " for a decimal weight, or " + Wording.brief(item)
-                        + "=1 for that node");
+                    && previousItem.matches(".*=\\s*[0-9]+")
+                    && !id(previousItem).matches("[0-9]+")) {
+                return Optional.of(option + " has the numeric id " + Formatting.quoted(item)
+                        + " right after a weight: write " + Formatting.abbreviate(previousItem + "." + item)
+                        + " for a decimal weight, or " + Formatting.abbreviate(item) + "=1 for a node");
             }
-            before = item;
+            previousItem = item;
         }
         return Optional.empty();
     }
 
     private static String id(String item) {
         int equals = item.lastIndexOf('=');
-        return equals < 0 ? item : Blanks.strip(item.substring(0, equals));
+        return equals < 0 ? item : Whitespace.strip(item.substring(0, equals));
     }
 
-    /** A node as {@code ID} or {@code ID=WEIGHT}; the last equals sign divides. */
-    private static Node node(String option, String item) {
+    /** Parses {@code ID} or {@code ID=WEIGHT}, splitting at the last equals sign. */
+    private static Node parseNode(String option, String item) {
         if (id(item).isEmpty()) {
-            throw new Fault(option + " has a node without an id (was \"" + item + "\"): write ID or ID=WEIGHT");
+            throw new CliException(option + " has a node without an id (was \"" + item + "\"): write ID or ID=WEIGHT");
         }
         Node node;
         try {
             node = Node.of(id(item));
         } catch (IllegalArgumentException e) {
-            throw new Fault(e.getMessage() + ": name it otherwise", e);
+            throw new CliException(e.getMessage() + ": choose another id", e);
         }
         int equals = item.lastIndexOf('=');
-        return equals < 0 ? node : TopologyOptions.weighing(node, Blanks.strip(item.substring(equals + 1)));
+        return equals < 0 ? node : TopologyOptions.withWeight(node, Whitespace.strip(item.substring(equals + 1)));
     }
 }

@@ -4,8 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
@@ -19,7 +19,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,170 +27,177 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a topology: a file, a store, or nodes inline. */
+/** The options that select a topology: a file, a store, or an inline node list. */
 public final class TopologyOptions {
 
     /** The warning for a topology without an active node. */
-    public static final String NO_OWNER = "warning: no node has a weight above 0, so no key has an owner";
+    public static final String NO_OWNER_WARNING = "warning: no node has a weight above 0, so no key has an owner";
 
     private static final String PLACEMENT = "--placement";
 
-    /** The ring that the page teaches with, so that the commands on the page are short. */
+    /** Shorthand for the ring used in the web page's tutorial. Keeps the commands shown there short. */
     private static final String LESSON = "lesson";
 
     @Option(
             names = {"-t", "--topology"},
             paramLabel = "FILE",
-            description =
-                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY; or a Redis Cluster, cluster://HOSTS. Verbs that only read it take - for standard input. Except in up, the default is the topology of a local clockwise up.")
-    private @Nullable TopologyName file;
+            description = "The topology: a YAML or JSON file, zk://HOSTS/PATH, etcd://HOSTS/KEY, or"
+                    + " cluster://HOSTS for Redis Cluster. Read-only commands accept - for standard input."
+                    + " Commands other than up default to the topology of a local clockwise up.")
+    private @Nullable TopologyLocation location;
 
     @Option(
             names = "--nodes",
             paramLabel = "LIST",
-            description = "Nodes inline instead of a file, separated by commas, each as ID or ID=W; W is its weight"
-                    + " (default 1). A native ring, or see --placement.")
+            description = "Comma-separated nodes to use instead of a topology file, each as ID or ID=WEIGHT (default"
+                    + " weight 1). Uses a ring unless --placement is given.")
     private @Nullable String nodes;
 
     @Option(
             names = "--points",
             paramLabel = "N",
-            description = "Points (virtual nodes) per unit of weight of a ring given by --nodes (default 160).")
+            description = "Points (virtual nodes) per unit of weight for the ring built from --nodes (default 160).")
     private @Nullable String points;
 
     @Option(
             names = PLACEMENT,
             paramLabel = "TYPE",
-            description = "How nodes given by --nodes are placed: a type such as slots, a dialect such as"
-                    + " twemproxy-ketama, or one of these with options as in a document, such as"
-                    + " \"{ type: slots, bits: 18 }\" (default ring). The type lesson is the ring that the page of up"
-                    + " teaches with. In plan with -t: how they are placed afterwards.")
+            description = "Placement for --nodes: a type such as slots, a dialect such as twemproxy-ketama, or a"
+                    + " mapping with options such as \"{ type: slots, bits: 18 }\" (default ring). The type lesson"
+                    + " is the ring from the web page's tutorial. With plan -t, sets the new placement.")
     private @Nullable String placement;
 
-    /** Whether any option was given. */
+    /** Returns whether any of these options was specified. */
     public boolean isGiven() {
-        return file != null || nodes != null || points != null || placement != null;
+        return location != null || nodes != null || points != null || placement != null;
     }
 
-    /** Uses the topology of a local {@code up} if none was named. */
+    /** Falls back to the topology of a local {@code clockwise up} if none was specified. */
     public void defaultToLocal(Terminal terminal) {
-        if (!namesNodes()) {
-            file = LocalUp.findTopology(terminal).orElse(null);
+        if (!hasTopology()) {
+            location = RouterRegistration.findTopology(terminal).orElse(null);
         }
     }
 
-    /** Whether a file or nodes are named. */
-    public boolean namesNodes() {
-        return file != null || nodes != null;
+    /** Returns whether {@code -t} or {@code --nodes} is set. */
+    public boolean hasTopology() {
+        return location != null || nodes != null;
     }
 
-    /** The rule that {@link #PLACEMENT} names for the nodes of a file afterwards; null where it names none. */
+    /** Returns the new rule if {@code --placement} is combined with {@code -t}, or null otherwise. */
     public @Nullable PlacementRule placementAfter() {
-        return file == null || placement == null ? null : plannedRule(placement);
+        return location == null || placement == null ? null : plannedRule(placement);
     }
 
-    /** The rule that {@code --placement} names for nodes that have another rule now. */
+    /** Parses {@code --placement} as the new rule for an existing topology. */
     public static PlacementRule plannedRule(String placement) {
-        PlacementRule rule = rule(placement, null);
-        requireMap(rule, "the plan has none to give");
+        PlacementRule rule = parseRule(placement, null);
+        rejectIfExplicitPointsRequired(rule, "they cannot be generated");
         return rule;
     }
 
-    /** The file or store named; null where none is. */
-    public @Nullable TopologyName name() {
-        return file;
+    /** Returns the file or store given with {@code -t}, or null. */
+    public @Nullable TopologyLocation location() {
+        return location;
     }
 
-    /** The options as they would be written on a command line. */
-    public String words() {
-        if (file != null) {
-            return "-t " + Wording.shell(file.toString());
+    /** Formats these options as command-line arguments. */
+    public String toArguments() {
+        if (location != null) {
+            return "-t " + Formatting.shellQuote(location.toString());
         }
-        String list = nodes == null ? "" : "--nodes " + Wording.shell(nodes);
+        String list = nodes == null ? "" : "--nodes " + Formatting.shellQuote(nodes);
         return list
                 + (points == null ? "" : " --points " + points)
-                + (placement == null ? "" : " --placement " + Wording.shell(placement));
+                + (placement == null ? "" : " --placement " + Formatting.shellQuote(placement));
     }
 
-    /** The placement of the topology named. */
+    /** Reads the topology and builds its placement. */
     public Placement place(Terminal terminal) {
         return place(terminal, read(terminal).topology());
     }
 
-    /** The topology named. A terminal shows progress if this is slow. */
+    /** Reads the topology, showing progress on a terminal if it is slow. */
     public NamedTopology read(Terminal terminal) {
         defaultToLocal(terminal);
-        return Phase.of(terminal, "reading the topology", () -> read(terminal, false));
+        return BusyIndicator.run(terminal, "reading the topology", () -> read(terminal, false));
     }
 
     /**
-     * Nodes given inline, for clients of Redis: where no placement is named, keys with the same {tag} have the same node.
-     * Keys without braces have the nodes that they have in the ring of {@link #read(Terminal)}.
+     * Reads inline nodes for use by a router. Unless a placement is specified, enables Redis hash tags so that keys
+     * with the same tag share a node. Keys without a tag are placed as by {@link #read(Terminal)}.
      */
-    public Topology readInlineTagged(Terminal terminal) {
-        Topology read = read(terminal).topology();
+    public Topology readInlineWithHashTags(Terminal terminal) {
+        Topology topology = read(terminal).topology();
         if (placement != null) {
-            return read;
+            return topology;
         }
-        int each = points == null ? RingRule.DEFAULT_POINTS : points(points);
-        return Topology.of(RingRule.NATIVE.withPoints(each).withTag(HashTag.BRACES), read.nodes());
+        int pointsPerWeight = points == null ? RingRule.DEFAULT_POINTS : parsePoints(points);
+        return Topology.of(RingRule.NATIVE.withPoints(pointsPerWeight).withTag(HashTag.BRACES), topology.nodes());
     }
 
-    /** The topology named, where the placement that is given beside a file is the one after. */
+    /**
+     * Reads the topology before a change. With {@code -t}, {@code --placement} describes the change and is not applied
+     * here.
+     */
     public NamedTopology readBefore(Terminal terminal) {
-        return Phase.of(terminal, "reading the topology", () -> read(terminal, true));
+        return BusyIndicator.run(terminal, "reading the topology", () -> read(terminal, true));
     }
 
-    private NamedTopology read(Terminal terminal, boolean plans) {
-        if (file != null && nodes != null) {
-            throw new Fault("-t and --nodes name two topologies: give one of them");
+    private NamedTopology read(Terminal terminal, boolean placementIsTarget) {
+        if (location != null && nodes != null) {
+            throw new CliException("-t and --nodes are mutually exclusive");
         }
         if (nodes == null && points != null) {
-            throw new Fault("--points goes with --nodes: in a file, set points under placement");
+            throw new CliException("--points requires --nodes: in a topology file, set points under placement");
         }
-        if (nodes == null && placement != null && !(plans && file != null)) {
-            throw new Fault("--placement goes with --nodes: in a file, set placement");
+        if (nodes == null && placement != null && !(placementIsTarget && location != null)) {
+            throw new CliException("--placement requires --nodes: in a topology file, set the placement field");
         }
-        if (file != null) {
-            return NamedTopology.read(file);
+        if (location != null) {
+            return NamedTopology.read(location);
         }
         if (nodes == null) {
-            throw new Fault("no topology: name one with -t FILE or --nodes ID[=W],…");
+            throw new CliException("no topology: specify -t FILE or --nodes ID[=W],…");
         }
         return new NamedTopology(
-                "nodes given inline", Revision.of(inline(NodeLists.inline("--nodes", nodes, terminal))));
+                "nodes given inline", Revision.of(inline(NodeLists.parseInlineNodes("--nodes", nodes, terminal))));
     }
 
-    /** These nodes, placed as {@link #PLACEMENT} or {@code --points} says. */
-    private Topology inline(List<Node> given) {
+    /** Builds a topology from inline nodes, using {@code --placement} or {@code --points}. */
+    private Topology inline(List<Node> inlineNodes) {
         if (placement == null) {
-            return Topology.of(points == null ? RingRule.NATIVE : RingRule.ofPoints(points(points)), given);
+            return Topology.of(points == null ? RingRule.NATIVE : RingRule.ofPoints(parsePoints(points)), inlineNodes);
         }
         if (points != null && !placement.equals(LESSON)) {
-            throw new Fault("--points and --placement both say how nodes are placed: give one, as --placement \"{ type:"
-                    + " ring, points: " + points + " }\"");
+            throw new CliException(
+                    "--points and --placement are mutually exclusive: use --placement \"{ type: ring, points: " + points
+                            + " }\"");
         }
-        PlacementRule rule = rule(placement, points);
-        Topology topology = Topology.of(rule, numbered(given, rule));
-        requireMap(rule, "--nodes names none");
+        PlacementRule rule = parseRule(placement, points);
+        Topology topology = Topology.of(rule, withListOrder(inlineNodes, rule));
+        rejectIfExplicitPointsRequired(rule, "--nodes cannot provide them");
         Optional<Planner> planner = Planner.of(rule);
-        return planner.map(each -> each.plan(Topology.of(rule, List.of()), topology))
+        return planner.map(rulePlanner -> rulePlanner.plan(Topology.of(rule, List.of()), topology))
                 .orElse(topology);
     }
 
-    /** Refuses rules whose map only a file reports: a planner's would not be what another system's nodes hold. */
-    private static void requireMap(PlacementRule rule, String none) {
+    /**
+     * Rejects a rule whose points or slots must be listed in a file. They cannot be generated for a dialect, because
+     * they would not match the other system's assignment.
+     */
+    private static void rejectIfExplicitPointsRequired(PlacementRule rule, String reason) {
         boolean planned = !(rule instanceof DialectRule) && Planner.of(rule).isPresent();
         if (rule.spaceOfGivenPoints().isPresent() && !planned) {
             String field = TopologyDocument.pointField(rule).orElse("points");
-            throw new Fault(PLACEMENT + " " + rule.type() + " takes " + field + " that the nodes name, and " + none
-                    + ": use a file that has them, or a placement that is planned, such as "
+            throw new CliException(PLACEMENT + " " + rule.type() + " requires each node to list its " + field + ", and "
+                    + reason + ": use a file that lists them, or a placement that assigns them automatically, such as "
                     + (field.equals("slots") ? "slot-table" : "tokens"));
         }
     }
 
-    /** The nodes with their places in the list, if the rule asks for them. */
-    private static List<Node> numbered(List<Node> nodes, PlacementRule rule) {
+    /** Sets each node's list position attribute if the rule uses it. */
+    private static List<Node> withListOrder(List<Node> nodes, PlacementRule rule) {
         if (!rule.attributes().contains(Listing.ORDER)) {
             return nodes;
         }
@@ -201,40 +208,44 @@ public final class TopologyOptions {
         return numbered;
     }
 
-    private static int points(String points) {
-        return Numbers.whole("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
+    private static int parsePoints(String points) {
+        return NumericOptions.parseInt("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
     }
 
-    private static PlacementRule rule(String placement, @Nullable String points) {
+    private static PlacementRule parseRule(String placement, @Nullable String points) {
         if (placement.equals(LESSON)) {
-            return Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : points(points));
+            return Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : parsePoints(points));
         }
-        boolean word = placement.matches("[A-Za-z0-9_-]+");
-        if (!word && !isOneMapping(placement)) {
-            throw new Fault(PLACEMENT + " must be a type, or one mapping in braces (was \"" + placement
-                    + "\"): write it as in slots or \"{ type: slots, bits: 18 }\"");
+        boolean isBareName = placement.matches("[A-Za-z0-9_-]+");
+        if (!isBareName && !isSingleMapping(placement)) {
+            throw new CliException(PLACEMENT + " must be a type or a single mapping in braces (was \"" + placement
+                    + "\"): for example slots or \"{ type: slots, bits: 18 }\"");
         }
-        if (word && !TopologyDocument.placements().contains(placement)) {
+        if (isBareName && !TopologyDocument.placements().contains(placement)) {
             List<String> known = TopologyDocument.placements();
-            throw new Fault(PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
-                    + NearNames.remedy(placement, known, "choose one")
-                    + "; docs/choosing.md explains the types, clockwise dialects the dialects");
+            throw new CliException(PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
+                    + NameSuggestions.suggest(placement, known, "choose a supported one")
+                    + "; see docs/choosing.md for the types, and clockwise dialects for the dialects");
         }
         String field = Dialects.named(placement).isPresent() ? "dialect" : "type";
-        String options = word ? "{ " + field + ": " + placement + " }" : placement;
+        String options = isBareName ? "{ " + field + ": " + placement + " }" : placement;
         try {
             return TopologyDocument.parse("clockwise: 1\nnodes: []\nplacement: " + options, PLACEMENT)
                     .rule();
         } catch (DocumentException e) {
-            throw new Fault(PLACEMENT + ": " + e.problem(), e); // its place is in a document that nobody wrote
+            throw new CliException(
+                    PLACEMENT + ": " + e.problem(), e); // omit the line number, since the document is synthetic
         }
     }
 
-    /** Whether a text is a mapping in braces and nothing after it, so that it says nothing else in a document. */
-    private static boolean isOneMapping(String text) {
+    /**
+     * Returns whether the text is exactly one YAML flow mapping, so that embedding it in a document cannot inject other
+     * fields.
+     */
+    private static boolean isSingleMapping(String text) {
         int depth = 0;
         char quote = 0;
-        char before = ','; // the last character that is no blank
+        char previous = ','; // the last non-space character
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (Character.isISOControl(c) || (i == 0 && c != '{')) {
@@ -243,7 +254,7 @@ public final class TopologyOptions {
             if (quote != 0) {
                 i += quote == '"' && c == '\\' ? 1 : 0;
                 quote = c == quote ? 0 : quote;
-            } else if ((c == '"' || c == '\'') && "{[,:".indexOf(before) >= 0) {
+            } else if ((c == '"' || c == '\'') && "{[,:".indexOf(previous) >= 0) {
                 quote = c;
             } else {
                 depth += c == '{' ? 1 : c == '}' ? -1 : 0;
@@ -251,37 +262,41 @@ public final class TopologyOptions {
                     return i == text.length() - 1;
                 }
             }
-            before = c == ' ' ? before : c;
+            previous = c == ' ' ? previous : c;
         }
         return false;
     }
 
-    /** The placement of a topology. A terminal shows progress if this is slow. */
+    /** Builds the placement, showing progress on a terminal if it is slow. */
     public static Placement place(Terminal terminal, Topology topology) {
-        return Phase.of(terminal, "building the placement", () -> Placement.of(topology));
+        return BusyIndicator.run(terminal, "building the placement", () -> Placement.of(topology));
     }
 
-    /** Refuses a topology in which no node can own a key. */
+    /** Fails if no node has a positive weight. */
     public static void requireActive(Topology topology) {
         if (topology.nodes().stream().noneMatch(Node::isActive)) {
-            throw new Fault("no node of positive weight, so no placement owns a key: give one a weight above 0");
+            throw new CliException(
+                    "no node has a positive weight, so keys have no owner: give at least one node a weight above 0");
         }
     }
 
-    /** The error of a file, or the advice to import the file if it belongs to another system. */
+    /**
+     * Returns an error that suggests {@code clockwise import} if the file is another system's configuration, or the
+     * original error otherwise.
+     */
     public static RuntimeException withImportAdvice(DocumentException error) {
         String name = error.document();
         Format format = foreignFormat(Path.of(name));
         return format == null
                 ? error
-                : new Fault(
-                        name + " is no topology document but looks like " + format.description()
-                                + ": write its document with clockwise import " + Wording.shell(name)
-                                + " --out FILE first",
+                : new CliException(
+                        name + " is not a topology document but looks like " + format.description()
+                                + ": convert it first with clockwise import " + Formatting.shellQuote(name)
+                                + " --out FILE",
                         error);
     }
 
-    /** The format of another system that a file seems to have; null if there is none. */
+    /** Returns the importable format that the file appears to have, or null. */
     private static @Nullable Format foreignFormat(Path file) {
         try {
             return Format.guess(DocumentFile.read(file), file.toString()).orElse(null);
@@ -290,38 +305,38 @@ public final class TopologyOptions {
         }
     }
 
-    /** The node with this id, or else the only node with this address. The scheme may be left out. */
+    /** Finds a node by id or, failing that, by a unique address. The address scheme is optional. */
     public static Optional<Node> findNode(Topology topology, String name) {
         Optional<Node> node = topology.node(name);
         if (node.isPresent()) {
             return node;
         }
-        List<Node> addressed = topology.nodes().stream()
-                .filter(each -> each.address() != null && isAddress(each.address(), name))
+        List<Node> matches = topology.nodes().stream()
+                .filter(candidate -> candidate.address() != null && isAddress(candidate.address(), name))
                 .toList();
-        return addressed.size() == 1 ? Optional.of(addressed.get(0)) : Optional.empty();
+        return matches.size() == 1 ? Optional.of(matches.get(0)) : Optional.empty();
     }
 
-    /** Returns the node that an option names, as {@link #findNode} finds it. */
+    /** Like {@link #findNode}, but fails if there is no match. */
     public static Node requireNode(Topology topology, String option, String id) {
         return findNode(topology, id).orElseThrow(() -> unknownNode(option, id));
     }
 
-    /** Returns the error for an option that names an unknown node. */
-    public static Fault unknownNode(String option, String id) {
-        return new Fault(option + " names node \"" + id + "\", which is not in the topology: name one that is");
+    /** Returns the error for an option that refers to an unknown node. */
+    public static CliException unknownNode(String option, String id) {
+        return new CliException(option + ": node \"" + id + "\" is not in the topology");
     }
 
     private static boolean isAddress(String address, String name) {
         return address.equals(name) || address.endsWith("://" + name);
     }
 
-    /** A node with the weight that an option gives it. */
-    public static Node weighing(Node node, String weight) {
+    /** Returns the node with a weight parsed from an option value. */
+    public static Node withWeight(Node node, String weight) {
         try {
             return node.withWeight(weight);
         } catch (IllegalArgumentException e) {
-            throw new Fault(e.getMessage() + ": give one such as 2.5, or 0 to drain the node", e);
+            throw new CliException(e.getMessage() + ": for example 2.5, or 0 to drain the node", e);
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Options that several verbs have. {@code TopologyOptions} turns {@code -t}, {@code --nodes} and {@code --placement} into
- * a {@code NamedTopology}. {@code CopiesOption} is {@code -n}. {@code Numbers} reads a number within limits. {@code
- * NearNames} suggests a name after a typing error.
+ * Options shared by several subcommands. {@code TopologyOptions} turns {@code -t}, {@code --nodes} and
+ * {@code --placement} into a {@code NamedTopology}. {@code CopiesOption} implements {@code -n}, {@code NumericOptions}
+ * parses bounded numbers, and {@code NameSuggestions} suggests corrections for typos.
  */
 @NullMarked
 package dev.clockwise.cli.options;

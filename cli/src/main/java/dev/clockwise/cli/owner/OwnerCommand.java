@@ -3,19 +3,19 @@ package dev.clockwise.cli.owner;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.Arguments;
-import dev.clockwise.cli.keys.Fields;
+import dev.clockwise.cli.keys.KeyArguments;
 import dev.clockwise.cli.keys.KeyBatch;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
+import dev.clockwise.cli.keys.TsvEscaping;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -24,19 +24,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise owner}: who owns each key. */
+/** {@code clockwise owner}: prints the node that owns each key. */
 @Command(
         name = "owner",
         description = {
-            "Prints the owner of each key: KEY<TAB>OWNER, or KEY<TAB>OWNER,SECOND,… with -n.",
-            "Keys are arguments, or lines on standard input. A byte that would break the row is written like \\x09."
+            "Print the node that owns each key.",
+            "Reads keys from the arguments or, one per line, from standard input. Prints KEY<TAB>OWNER,"
+                    + " or KEY<TAB>OWNER,SECOND,… with -n. Bytes that would break a row are escaped, as in \\x09."
         },
         footer = {
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise owner -t examples/four-caches.yaml -n 2 < keys.txt",
             "  clockwise owner -t examples/four-caches.yaml --json user:42 user:43",
             "",
-            "Exit code 1 where a key has no owner, because no node has a weight above 0."
+            "Exits with 1 if a key has no owner because no node has a weight above 0."
         })
 public final class OwnerCommand implements Callable<Integer> {
 
@@ -51,13 +52,15 @@ public final class OwnerCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
-    @Option(names = "--at", description = "The arguments are positions (decimal or 0x hexadecimal) instead of keys.")
+    @Option(
+            names = "--at",
+            description = "Treat the arguments as hash positions (decimal, or hexadecimal with 0x) instead of keys.")
     private boolean positions;
 
-    @Parameters(paramLabel = "KEY", description = "Keys; none: read from standard input.")
+    @Parameters(paramLabel = "KEY", description = "The keys to look up (default: read from standard input).")
     private List<String> keys = List.of();
 
     public OwnerCommand(Terminal terminal) {
@@ -67,103 +70,108 @@ public final class OwnerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Placement placement = topology.place(terminal);
-        int listed = copies.orReplicasOf(placement.topology());
-        warn(placement.topology(), listed);
-        try (Answers answers = new Answers(placement, listed)) {
+        int nodesPerKey = copies.orReplicasOf(placement.topology());
+        warnIfTooFewNodes(placement.topology(), nodesPerKey);
+        try (OwnerPrinter printer = new OwnerPrinter(placement, nodesPerKey)) {
             if (positions) {
-                atPositions(placement, listed).forEach(answers::print);
+                lookUpPositions(placement, nodesPerKey).forEach(printer::print);
             } else if (keys.isEmpty()) {
-                readKeys(answers);
+                readKeys(printer);
             } else {
                 if (keys.equals(List.of("-")) && !raw.isGiven()) {
-                    terminal.warn("warning: - is taken as a key: to read standard input, name no key");
+                    terminal.warn("warning: - is treated as a key: to read standard input, omit the key arguments");
                 }
-                Arguments.forEach(keys, answers);
+                KeyArguments.forEach(keys, printer);
             }
-            return answers.ownerless ? Exit.FOUND : Exit.FINE;
+            return printer.sawKeyWithoutOwner ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
         }
     }
 
-    private List<OwnerReport> atPositions(Placement placement, int listed) {
+    private List<OwnerReport> lookUpPositions(Placement placement, int nodesPerKey) {
         if (keys.isEmpty()) {
-            throw new Fault("--at needs positions: name them as arguments, such as --at 0x10 99");
+            throw new CliException("--at requires positions as arguments, such as --at 0x10 99");
         }
         return keys.stream()
-                .map(at -> OwnerReport.ofPosition(placement, listed, at))
+                .map(argument -> OwnerReport.ofPosition(placement, nodesPerKey, argument))
                 .toList();
     }
 
-    private void readKeys(Answers answers) {
-        if (terminal.typed()) {
-            throw new Fault("no keys: name them as arguments, or give them on standard input, one a line");
+    private void readKeys(OwnerPrinter printer) {
+        if (terminal.stdinIsTty()) {
+            throw new CliException("no keys: pass them as arguments or on standard input, one per line");
         }
-        KeyLines.read(KeySource.standardInput(raw), terminal, answers);
+        KeyReader.read(KeySource.standardInput(raw), terminal, printer);
     }
 
-    private void warn(Topology topology, int listed) {
+    private void warnIfTooFewNodes(Topology topology, int nodesPerKey) {
         long active = topology.nodes().stream().filter(Node::isActive).count();
         if (active == 0) {
-            terminal.warn(TopologyOptions.NO_OWNER);
-        } else if (listed > active) {
-            terminal.warn("warning: " + Wording.plural(listed, "node") + " a key were asked for, "
-                    + Wording.plural(active, "node") + " can be had");
+            terminal.warn(TopologyOptions.NO_OWNER_WARNING);
+        } else if (nodesPerKey > active) {
+            terminal.warn("warning: requested " + Formatting.plural(nodesPerKey, "node") + " per key, but only "
+                    + Formatting.plural(active, "node") + " can be used");
         }
     }
 
-    /** Looks up each key as it comes, and hands the answer to the text or to JSON. */
-    private final class Answers implements KeyLines.Sink, AutoCloseable {
+    /** Looks up keys as they arrive and prints their owners as text or JSON. */
+    private final class OwnerPrinter implements KeyReader.Sink, AutoCloseable {
         private final Placement placement;
-        private final int listed;
-        private final OwnerText text = new OwnerText(terminal.out(), Fields.of(raw.isGiven(), terminal.screen()));
-        private final @Nullable Json lines = json ? new Json(terminal.out()) : null;
-        private final Node[] owners = new Node[KeyBatch.MOST];
-        private boolean ownerless;
+        private final int nodesPerKey;
+        private final OwnerText text =
+                new OwnerText(terminal.out(), TsvEscaping.of(raw.isGiven(), terminal.stdoutIsTty()));
+        private final @Nullable Json jsonLines = json ? new Json(terminal.out()) : null;
+        private final Node[] owners = new Node[KeyBatch.MAX_KEYS];
+        private boolean sawKeyWithoutOwner;
 
-        Answers(Placement placement, int listed) {
+        OwnerPrinter(Placement placement, int nodesPerKey) {
             this.placement = placement;
-            this.listed = listed;
+            this.nodesPerKey = nodesPerKey;
         }
 
         @Override
-        public void key(byte[] bytes, int offset, int length) {
-            print(OwnerReport.ofKey(placement, listed, bytes, offset, length));
+        public void accept(byte[] bytes, int offset, int length) {
+            print(OwnerReport.ofKey(placement, nodesPerKey, bytes, offset, length));
         }
 
-        /** The usual case allocates nothing. All lookups come first, so that their waits for memory overlap. */
+        /**
+         * Allocation-free fast path for text output with one owner per key. Does all lookups before printing so that
+         * their cache misses overlap.
+         */
         @Override
-        public void keys(KeyBatch batch) {
-            if (json || listed > 1) {
-                KeyLines.Sink.super.keys(batch);
+        public void acceptBatch(KeyBatch batch) {
+            if (json || nodesPerKey > 1) {
+                KeyReader.Sink.super.acceptBatch(batch);
                 return;
             }
             for (int i = 0; i < batch.count(); i++) {
                 owners[i] = placement.owner(batch.bytes(), batch.offset(i), batch.length(i));
-                ownerless |= owners[i].isNone();
+                sawKeyWithoutOwner |= owners[i].isNone();
             }
             text.print(batch, owners);
         }
 
         void print(OwnerReport report) {
-            ownerless |= report.owners().isEmpty();
-            if (lines == null) {
+            sawKeyWithoutOwner |= report.owners().isEmpty();
+            if (jsonLines == null) {
                 text.print(report);
             } else {
-                lines.object(() -> report.write(lines, placement.keyHash().space()));
+                jsonLines.object(
+                        () -> report.write(jsonLines, placement.keyHash().space()));
             }
         }
 
         @Override
-        public void pause() {
-            if (lines != null) {
-                lines.flush();
+        public void onIdle() {
+            if (jsonLines != null) {
+                jsonLines.flush();
             }
             terminal.out().flush();
         }
 
         @Override
         public void close() {
-            if (lines != null) {
-                lines.close();
+            if (jsonLines != null) {
+                jsonLines.close();
             }
         }
     }

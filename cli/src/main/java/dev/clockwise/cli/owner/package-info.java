@@ -1,6 +1,6 @@
 /**
- * The verb {@code owner}. {@code OwnerCommand} reads the keys and makes an {@code OwnerReport} for each. {@code OwnerText}
- * prints it as text. The owner itself is found by {@link dev.clockwise.Placement}.
+ * The {@code owner} subcommand. {@code OwnerCommand} looks up each key in a {@link dev.clockwise.Placement} and builds
+ * an {@code OwnerReport}, which {@code OwnerText} renders.
  */
 @NullMarked
 package dev.clockwise.cli.owner;

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.password;
 
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.server.front.PasswordHash;
-import dev.clockwise.topology.text.SavedText;
+import dev.clockwise.topology.text.TextDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -17,23 +17,23 @@ import java.util.Arrays;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code clockwise password}: the hash of a password, for a server document. */
+/** {@code clockwise password}: hashes a password for the server document (the router's configuration file). */
 @Command(
         name = "password",
         description = {
-            "Reads a password, or asks for it where a person types, and prints the hash that a server document keeps.",
-            "Standard input is read where it is no terminal. A password is never an argument, which other users of the"
-                    + " machine could see."
+            "Hash a password for the router's configuration file.",
+            "Prompts for the password on a terminal, and otherwise reads it from standard input. The"
+                    + " password cannot be passed as an argument, because other users of the machine could see it."
         },
         footer = {
             "  clockwise password",
             "  openssl rand -base64 24 | tee secret.txt | clockwise password",
             "",
-            "Only the first line counts. docs/server-document.md explains where the hash belongs."
+            "Only the first line of input is used. See docs/server-document.md for where to put the hash."
         })
 public final class PasswordCommand implements Callable<Integer> {
 
-    private static final int LONGEST = 8192;
+    private static final int MAX_LINE_BYTES = 8192;
 
     private final Terminal terminal;
 
@@ -43,40 +43,41 @@ public final class PasswordCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Console console = terminal.typed() ? Terminal.console() : null;
-        if (terminal.typed() && console == null) {
-            throw new Fault("what is typed cannot be hidden unless standard output is the terminal too (was not): print"
-                    + " the hash there, or pipe the password in; nothing was read");
+        Console console = terminal.stdinIsTty() ? Terminal.console() : null;
+        if (terminal.stdinIsTty() && console == null) {
+            throw new CliException(
+                    "cannot hide typed input while standard output is redirected: remove the redirection, or"
+                            + " pipe the password in; nothing was read");
         }
-        char[] password = console == null ? line() : typed(console);
+        char[] password = console == null ? readFromStdin() : prompt(console);
         try {
             terminal.out().print(PasswordHash.of(password).text() + "\n");
         } finally {
             Arrays.fill(password, '\0');
         }
-        return Exit.FINE;
+        return ExitCodes.OK;
     }
 
-    private static char[] typed(Console console) {
+    private static char[] prompt(Console console) {
         char[] password = console.readPassword("Password: ");
-        char[] again = console.readPassword("Again: ");
-        boolean same = password != null && Arrays.equals(password, again);
-        if (again != null) {
-            Arrays.fill(again, '\0');
+        char[] confirmation = console.readPassword("Confirm password: ");
+        boolean matches = password != null && Arrays.equals(password, confirmation);
+        if (confirmation != null) {
+            Arrays.fill(confirmation, '\0');
         }
-        if (password == null || !same) {
-            throw new Fault("both passwords must be the same (they were not): type it again; nothing was printed");
+        if (password == null || !matches) {
+            throw new CliException("the passwords do not match: try again");
         }
         return password;
     }
 
-    private char[] line() throws IOException {
+    private char[] readFromStdin() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        InputStream in = SavedText.open(terminal.in());
+        InputStream in = TextDecoder.open(terminal.in());
         for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
             line.write(next);
-            if (line.size() > LONGEST) {
-                throw new Fault("a password must be at most 1024 characters (was longer): give a shorter one");
+            if (line.size() > MAX_LINE_BYTES) {
+                throw new CliException("the password must be at most 1024 characters");
             }
         }
         byte[] bytes = line.toByteArray();
@@ -87,7 +88,7 @@ public final class PasswordCommand implements Callable<Integer> {
             text.get(password);
             return password;
         } catch (CharacterCodingException e) {
-            throw new Fault("a password must be in UTF-8 (was not): give it in that encoding", e);
+            throw new CliException("the password must be valid UTF-8", e);
         } finally {
             Arrays.fill(bytes, (byte) 0);
         }

@@ -1,6 +1,4 @@
-/**
- * The verb {@code password}. {@code PasswordCommand} reads a password and prints its hash for a server document.
- */
+/** The {@code password} subcommand, which hashes a password for the router's configuration file. */
 @NullMarked
 package dev.clockwise.cli.password;
 

@@ -2,8 +2,8 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.nio.file.Files;
@@ -12,20 +12,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --apply}: writes the new topology to the file or store that the old one came from, by compare-and-set. */
+/** The {@code --apply} option, which writes the planned topology back to its file or store using compare-and-set. */
 final class ApplyOptions {
 
     @Option(
             names = "--apply",
-            description =
-                    "Write the new topology to the file or store of -t, or to BEFORE. It fails if someone else has changed"
-                            + " it meanwhile. Keys stay on their old nodes. To move them too, use `clockwise move`.")
+            description = "Write the new topology to the file or store given by -t or BEFORE. Fails if it was"
+                    + " modified concurrently. Keys are not migrated; use clockwise move for that.")
     private boolean apply;
 
     @Option(
             names = "--force",
-            description =
-                    "Apply even if keys move between nodes that did not change, an address is missing or wrong, or a move is under way.")
+            description = "Apply even if keys move between unchanged nodes, an address is missing or invalid,"
+                    + " or a move is in progress.")
     private boolean force;
 
     boolean isGiven() {
@@ -33,54 +32,54 @@ final class ApplyOptions {
     }
 
     /**
-     * Refuses early what can never be applied.
+     * Fails early if the change cannot be applied.
      *
-     * @param origin where the topology before came from; null for {@code --nodes}
+     * @param location the location of the current topology; null for {@code --nodes}
      */
-    void check(@Nullable TopologyName origin, Revision before, NamedTopology after) {
+    void validate(@Nullable TopologyLocation location, Revision before, NamedTopology after) {
         if (!apply) {
             if (force) {
-                throw refused("--force goes with --apply: add that, or leave it out");
+                throw error("--force requires --apply");
             }
             return;
         }
-        if (origin == null) {
-            throw refused(
-                    "--apply needs a topology in a file (was --nodes): name one with -t, or make one with --save FILE");
+        if (location == null) {
+            throw error("--apply cannot be used with --nodes: specify a topology with -t, or create one with"
+                    + " --save FILE");
         }
-        Path file = origin.file();
+        Path file = location.file();
         if (file != null && !Files.isRegularFile(file)) {
-            throw refused("--apply needs a regular file (was " + file + "): name one, or use --save FILE");
+            throw error("--apply requires a regular file (was " + file + "): specify one, or use --save FILE");
         }
         if (after.topology().nodes().stream().noneMatch(Node::isActive)) {
-            throw refused("--apply needs a node with a weight above 0 (none would be left): keep one, or add one");
+            throw error("--apply would leave no node with a weight above 0: keep or add at least one");
         }
-        Addresses.requireFitFor(origin, after.topology());
-        Publisher.requirePlain(before, force);
-        Publisher.requireNoMoveIn(after);
+        AddressValidator.requireSupportedBy(location, after.topology());
+        TopologyPublisher.requireNoActiveMove(before, force);
+        TopologyPublisher.requireNoMoveIn(after);
         if (before.replication().isPresent()) {
-            Publisher.requireSameHolders(before.then(after.topology()));
+            TopologyPublisher.requireValidReplication(before.then(after.topology()));
         }
     }
 
-    /** Whether the plan is to be applied. A plan with a warning needs {@code --force}. */
-    boolean allows(PlanReport report) {
+    /** Returns whether to apply the plan. A plan with a warning requires {@code --force}. */
+    boolean shouldApply(PlanReport report) {
         return apply && (force || report.warning() == null);
     }
 
-    /** Replaces the topology, and passes the result to {@code done}. */
-    void apply(TopologyName origin, Revision before, Revision after, String command, Consumer<String> done) {
-        try (TopologySource source = TopologySource.open(origin.withSecrets())) {
-            Publisher publisher = new Publisher(origin, source);
-            publisher.requireNext(before, after, "the second document");
+    /** Publishes the new topology and reports the result to {@code messages}. */
+    void apply(TopologyLocation location, Revision before, Revision after, String command, Consumer<String> messages) {
+        try (TopologySource source = TopologySource.open(location.withSecrets())) {
+            TopologyPublisher publisher = new TopologyPublisher(location, source);
+            publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
-                Addresses.requireAsBefore(before.topology(), after.topology());
+                AddressValidator.requireStillValid(before.topology(), after.topology());
             }
-            publisher.publish(before, Publisher.following(before, after.topology()), command, done);
+            publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);
         }
     }
 
-    private static Fault refused(String why) {
-        return new Fault(why + "; nothing was written");
+    private static CliException error(String message) {
+        return new CliException(message + "; nothing was written");
     }
 }

@@ -18,73 +18,79 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which copies a change creates, keeps and drops.
+ * The copies of keys that a topology change creates, keeps and drops.
  *
- * @param before so many copies a key has before the change
- * @param method exact where both sides have arcs, and else counted on a sample
+ * @param before the replication factor before the change
+ * @param method exact if both placements consist of comparable hash ranges; otherwise counted on sample keys
  */
 record CopyChange(int before, CopyMovement movement, Method method) {
 
-    /** So many copies a key has before a change and after it, and whether routers store them. */
-    record Counts(int before, int after, boolean stored) {
+    /** The number of copies per key before and after a change, and whether routers actually store these copies. */
+    record ReplicationFactors(int before, int after, boolean stored) {
 
-        /** The stored replicas if a side is replicated. Else the preference lists of the topology after. */
-        static Counts of(Revision before, Revision after) {
+        /**
+         * Uses the actual replication factor if either revision is replicated, and otherwise the new topology's
+         * {@code replicas} for both sides.
+         */
+        static ReplicationFactors of(Revision before, Revision after) {
             int replicas = after.topology().replicas();
             boolean stored = before.storedReplicas() > 1 || after.storedReplicas() > 1;
-            return new Counts(stored ? before.storedReplicas() : replicas, replicas, stored);
+            return new ReplicationFactors(stored ? before.storedReplicas() : replicas, replicas, stored);
         }
     }
 
-    /** Null if a key has one copy. Without arcs, only stored copies that may change are counted. */
-    static @Nullable CopyChange of(Movement movement, Counts counts) {
+    /**
+     * Computes the change, or returns null if keys have only one copy. Also returns null if sampling would be needed
+     * but no stored copies can change.
+     */
+    static @Nullable CopyChange of(Movement movement, ReplicationFactors factors) {
         Placement before = movement.before();
         Placement after = movement.after();
-        if (counts.before() == 1 && counts.after() == 1) {
+        if (factors.before() == 1 && factors.after() == 1) {
             return null;
         }
         if (Movement.isExact(before, after)
                 && before.ownership() instanceof Arcs
                 && after.ownership() instanceof Arcs) {
-            return new CopyChange(counts.before(), movement.copies(counts.before(), counts.after()), Method.EXACT);
+            return new CopyChange(factors.before(), movement.copies(factors.before(), factors.after()), Method.EXACT);
         }
-        boolean same = counts.before() == counts.after()
+        boolean unchanged = factors.before() == factors.after()
                 && before.topology()
                         .placementFingerprint()
                         .equals(after.topology().placementFingerprint());
-        return counts.stored() && !same
-                ? new CopyChange(counts.before(), counted(before, after, counts), Method.COUNTED)
+        return factors.stored() && !unchanged
+                ? new CopyChange(factors.before(), estimateFromSample(before, after, factors), Method.COUNTED)
                 : null;
     }
 
-    private static CopyMovement counted(Placement before, Placement after, Counts counts) {
+    private static CopyMovement estimateFromSample(Placement before, Placement after, ReplicationFactors factors) {
         Map<String, Tally> byId = new TreeMap<>(Node.ID_ORDER);
         Function<Node, Tally> tally = node -> byId.computeIfAbsent(node.id(), id -> new Tally(node));
-        for (int i = 0; i < Tally.KEYS; i++) {
+        for (int i = 0; i < Tally.SAMPLE_KEYS; i++) {
             String key = "user:" + i;
-            Set<String> left = before.owners(key, counts.before()).stream()
+            Set<String> previousOwners = before.owners(key, factors.before()).stream()
                     .map(Node::id)
                     .collect(Collectors.toCollection(HashSet::new));
-            for (Node node : after.owners(key, counts.after())) {
-                if (left.remove(node.id())) {
+            for (Node node : after.owners(key, factors.after())) {
+                if (previousOwners.remove(node.id())) {
                     tally.apply(node).kept++;
                 } else {
                     tally.apply(node).created++;
                 }
             }
-            left.forEach(id -> tally.apply(before.topology().node(id).orElseThrow()).dropped++);
+            previousOwners.forEach(id -> tally.apply(before.topology().node(id).orElseThrow()).dropped++);
         }
         return new CopyMovement(
-                counts.after(), byId.values().stream().map(Tally::shares).toList(), List.of());
+                factors.after(), byId.values().stream().map(Tally::shares).toList(), List.of());
     }
 
-    /** Whether a copy is created or dropped. */
-    boolean isAny() {
+    /** Returns whether any copy is created or dropped. */
+    boolean hasChanges() {
         return !movement.created().isZero() || !movement.dropped().isZero();
     }
 
     private static final class Tally {
-        static final int KEYS = 20_000;
+        static final int SAMPLE_KEYS = 20_000;
 
         final Node node;
         long created;
@@ -97,7 +103,7 @@ record CopyChange(int before, CopyMovement movement, Method method) {
 
         CopyMovement.NodeCopies shares() {
             return new CopyMovement.NodeCopies(
-                    node, Share.of(created, KEYS), Share.of(kept, KEYS), Share.of(dropped, KEYS));
+                    node, Share.of(created, SAMPLE_KEYS), Share.of(kept, SAMPLE_KEYS), Share.of(dropped, SAMPLE_KEYS));
         }
     }
 }

@@ -10,27 +10,28 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
-import dev.clockwise.inspect.OldValues;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Works out a {@link PlanReport} from a movement. All decisions about a plan are made here. */
+/** Builds a {@link PlanReport} from a movement, and decides whether the change needs a warning. */
 final class PlanAnalysis {
 
     private final Movement movement;
-    private final @Nullable KeyCounts counts;
+    private final @Nullable MovedKeyCounts counts;
     private final PlanReport.Changes changes;
 
-    PlanAnalysis(Movement movement, @Nullable KeyCounts counts, PlanReport.Changes changes) {
+    PlanAnalysis(Movement movement, @Nullable MovedKeyCounts counts, PlanReport.Changes changes) {
         this.movement = movement;
         this.counts = counts;
         this.changes = changes;
     }
 
-    PlanReport report(NamedTopology before, NamedTopology after, CopyChange.Counts copies, OldValues oldValues) {
+    PlanReport report(
+            NamedTopology before, NamedTopology after, CopyChange.ReplicationFactors copies, StaleValues staleValues) {
         return new PlanReport(
                 new Side(before.name(), before.topology(), Balance.of(movement.before())),
                 new Side(after.name(), after.topology(), Balance.of(movement.after())),
@@ -48,7 +49,7 @@ final class PlanAnalysis {
                 CopyChange.of(movement, copies),
                 counts == null ? 0 : counts.keys(),
                 counts == null ? List.of() : counts.examples(),
-                oldValues,
+                staleValues,
                 warning());
     }
 
@@ -56,7 +57,7 @@ final class PlanAnalysis {
         Map<List<String>, Long> byPair = counts == null ? Map.of() : counts.byPair();
         List<CountedFlow> flows = new ArrayList<>();
         for (Flow flow : movement.flows()) {
-            Long keys = counts == null ? null : byPair.getOrDefault(KeyCounts.pair(flow), 0L);
+            Long keys = counts == null ? null : byPair.getOrDefault(MovedKeyCounts.pair(flow), 0L);
             flows.add(new CountedFlow(flow.from(), flow.to(), new Amount(flow.share(), keys)));
         }
         return flows;
@@ -64,7 +65,7 @@ final class PlanAnalysis {
 
     private @Nullable String warning() {
         if (!hasOwners(movement.after()) && hasOwners(movement.before())) {
-            return "warning: no node of positive weight is left, so no key has an owner";
+            return "warning: no node with a positive weight remains, so no key has an owner";
         }
         return movement.needless().isZero() ? null : needlessWarning();
     }
@@ -74,22 +75,26 @@ final class PlanAnalysis {
     }
 
     private String needlessWarning() {
-        String keys = counts == null ? "" : ", " + Wording.count(counts.needless()) + " of the keys counted";
-        return "warning: " + Wording.percent(movement.needless()) + " of keys move between nodes that did not change ("
-                + movement.method() + keys + "): " + whyNeedless();
+        String keys = counts == null ? "" : ", " + Formatting.count(counts.needless()) + " of the keys counted";
+        return "warning: " + Formatting.percent(movement.needless())
+                + " of keys move between nodes that did not change (" + movement.method() + keys + "): "
+                + explainNeedlessMovement();
     }
 
-    private String whyNeedless() {
-        PlacementRule was = movement.before().topology().rule();
-        PlacementRule is = movement.after().topology().rule();
+    private String explainNeedlessMovement() {
+        PlacementRule oldRule = movement.before().topology().rule();
+        PlacementRule newRule = movement.after().topology().rule();
         if (!movement.before().keyHash().equals(movement.after().keyHash())) {
             return "the key hash changes";
         }
-        if (was.isPlanned() && was.type().equals(is.type())) {
-            return changes.byOptions()
-                    ? "the planner evens what was not even by weight and zone, in whole slots where there are slots"
-                    : "the " + TopologyChanges.pointWord(is) + " that the documents give them differ";
+        if (oldRule.isPlanned() && oldRule.type().equals(newRule.type())) {
+            return changes.fromOptions()
+                    ? "the planner also corrects existing imbalance between weights and zones"
+                    : "the two documents assign different " + TopologyChanges.pointFieldName(newRule)
+                            + " to these nodes";
         }
-        return was.equals(is) ? "the rule " + is.type() + " does not keep them in place" : "the rule changes";
+        return oldRule.equals(newRule)
+                ? "the " + newRule.type() + " placement does not guarantee minimal movement"
+                : "the placement rule changes";
     }
 }

@@ -4,7 +4,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.files.FileTarget;
+import dev.clockwise.cli.files.AtomicOutputFile;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
@@ -13,22 +13,22 @@ import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Output;
-import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.OldValues;
+import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,14 +44,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code clockwise plan}: what a change of the nodes will move, before it is made. */
+/** {@code clockwise plan}: previews the key movement of a topology change. */
 @Command(
         name = "plan",
         description = {
-            "Prints what a change of the nodes moves: from which node to which, exactly, beside the ideal and modulo.",
-            "Name two documents, or one topology and its change: of its nodes, or with -t and --placement of the rule"
-                    + " that places them. Nothing is changed without --apply.",
-            "The verb move makes the same change on Redis nodes, and takes the keys along."
+            "Preview which keys a topology change would move.",
+            "Shows the movement between each pair of nodes, compared with the ideal and with modulo"
+                    + " hashing. Specify two topology documents, or one topology and a change to its nodes or"
+                    + " placement. The topology is not modified unless you pass --apply.",
+            "To make the change on live Redis nodes and migrate the keys, use clockwise move."
         },
         footer = {
             "  clockwise plan examples/four-caches.yaml examples/five-caches.yaml",
@@ -60,31 +61,34 @@ import picocli.CommandLine.Spec;
             "  clockwise plan -t examples/tokens.yaml --add cache-5 --save next.yaml",
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
-            "Exit code 1 where keys move between nodes that did not change, or no key has an owner any more. Such a"
-                    + " plan is not applied. With --apply, exit code 0 means that the file holds the new topology."
+            "Exits with 1 if keys would move between unchanged nodes or no node would own keys; such a"
+                    + " plan is applied only with --force. With --apply, exit code 0 means that the new topology is stored."
         })
 public final class PlanCommand extends ReportCommand {
 
-    /** A line for each file that was written. */
-    private final List<String> written = new ArrayList<>();
+    /** One message for each file written. */
+    private final List<String> writeMessages = new ArrayList<>();
 
-    /** Null unless routers were asked. */
+    /** The load forecast; null without {@code --admin}. */
     private @Nullable LoadForecast forecast;
 
-    /** Null unless the slots of a Redis Cluster are planned. */
+    /** The slot transfers; null unless the topology is a Redis Cluster. */
     private @Nullable List<SlotTransfer> slots;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "BEFORE AFTER", arity = "0..2", description = "Two topology documents.")
-    private List<TopologyName> documents = List.of();
+    @Parameters(
+            paramLabel = "BEFORE AFTER",
+            arity = "0..2",
+            description = "The topology documents before and after the change.")
+    private List<TopologyLocation> documents = List.of();
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
 
     @Mixin
-    private ChangeOptions edit = new ChangeOptions();
+    private ChangeOptions changeOptions = new ChangeOptions();
 
     @Mixin
     private CopiesOption copies = new CopiesOption();
@@ -92,33 +96,33 @@ public final class PlanCommand extends ReportCommand {
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "Count these keys too, one a line; - for standard input.")
-    private @Nullable Path keys;
+            description = "Also count the keys in this file, one per line (- for standard input).")
+    private @Nullable Path keyFile;
 
     @Option(
             names = "--cold",
             paramLabel = "FILE",
-            description = "Write the keys that move, as KEY<TAB>FROM<TAB>TO; needs --keys.")
-    private @Nullable Path cold;
+            description = "Write the keys that move to this file, as KEY<TAB>FROM<TAB>TO. Requires --keys.")
+    private @Nullable Path movedKeysFile;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "Write a page that shows the movement. The page can save its picture.")
+            description = "Write an HTML page that visualizes the movement and can export it as an image.")
     private @Nullable Path html;
 
     @Option(
             names = "--save",
             paramLabel = "FILE",
-            description = "Write the new topology, with its map where the placement keeps one (JSON if"
-                    + " FILE ends in .json).")
+            description =
+                    "Write the new topology, including any assigned points or slots (as JSON if FILE ends in .json).")
     private @Nullable Path save;
 
     @Mixin
     private ApplyOptions apply = new ApplyOptions();
 
     @Mixin
-    private AskOption ask = new AskOption();
+    private AskOption askOption = new AskOption();
 
     @Mixin
     private LoadOptions routers = new LoadOptions();
@@ -132,101 +136,107 @@ public final class PlanCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        if (cold != null && keys == null) {
-            throw new Fault("--cold lists which of the user's keys move: name them with --keys FILE");
+        if (movedKeysFile != null && keyFile == null) {
+            throw new CliException("--cold requires --keys FILE");
         }
         if (documents.isEmpty()) {
             topology.defaultToLocal(terminal);
         }
         if (isCluster()) {
-            ClusterOptions.refuseOtherChanges(spec);
-            ClusterOptions.refuse(
-                    spec, "a slot cannot change its owner without its keys: use clockwise move", "--apply");
+            ClusterOptions.rejectUnsupportedChanges(spec);
+            ClusterOptions.reject(
+                    spec, "a slot cannot change owner without migrating its keys: use clockwise move", "--apply");
         }
-        NamedTopology before = before();
-        NamedTopology after = after(before);
+        NamedTopology before = readBefore();
+        NamedTopology after = resolveAfter(before);
         if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
             slots = SlotTransfer.between(before.topology(), after.topology());
         }
-        apply.check(origin(), before.revision(), after);
+        apply.validate(currentLocation(), before.revision(), after);
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
-            AskOption.report(report.oldValues(), apply.allows(report), terminal);
-            pointToMove(before.revision(), after.topology(), report);
+            AskOption.report(report.staleValues(), apply.shouldApply(report), terminal);
+            suggestMove(before.revision(), after.topology(), report);
             return finish(report);
-        } catch (Fault e) {
-            written.forEach(terminal::report); // the user must learn what has happened before the fault
+        } catch (CliException e) {
+            writeMessages.forEach(terminal::printErr); // report the files written before the failure
             throw e;
         }
     }
 
-    private void pointToMove(Revision before, Topology after, PlanReport report) {
+    private void suggestMove(Revision before, Topology after, PlanReport report) {
         if (apply.isGiven()) {
             return;
         }
         if (before.state() != Revision.State.PLAIN) {
-            terminal.report("note: a move is under way (version " + before.version() + " is "
-                    + before.state().word() + "); this plan starts from the owners before it");
+            terminal.printErr("note: a move is in progress (version " + before.version() + " is "
+                    + before.state().word() + "); this plan starts from the topology before that move");
         } else if (!json
                 && (after.replicas() == 1 || before.storedReplicas() > 1)
                 && (!report.flows().isEmpty()
                         || report.changesCopies()
-                        || report.changes().ofAddressesOnly())
+                        || report.changes().addressesOnly())
                 && (isCluster()
                         || after.nodes().stream()
                                 .anyMatch(node ->
                                         String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*")))) {
-            terminal.printEvenUnread(() -> terminal.line(
-                    Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
+            terminal.printIgnoringBrokenPipe(() -> terminal.println(
+                    Styled.dim("To make this change online and migrate the keys, use clockwise move.")));
         }
     }
 
     /** Writes all files before anything is printed, so a closed pipe cannot stop a change halfway. */
     private PlanReport planAndWrite(NamedTopology before, NamedTopology after) {
-        int asked = copies.orReplicasOf(after.topology());
-        CopyChange.Counts stored = CopyChange.Counts.of(before.revision(), after.revision());
-        CopyChange.Counts listed = asked == stored.after() ? stored : new CopyChange.Counts(asked, asked, false);
+        int requestedCopies = copies.orReplicasOf(after.topology());
+        CopyChange.ReplicationFactors stored = CopyChange.ReplicationFactors.of(before.revision(), after.revision());
+        CopyChange.ReplicationFactors reportedCopies = requestedCopies == stored.after()
+                ? stored
+                : new CopyChange.ReplicationFactors(requestedCopies, requestedCopies, false);
         Placement from = TopologyOptions.place(terminal, before.topology());
         Placement to = TopologyOptions.place(terminal, after.topology());
-        try (OutputFiles files = files()) {
-            KeyCounts counts =
-                    keys == null ? null : KeyCounts.of(KeySource.of(keys, raw), files.of("--cold"), terminal, from, to);
-            Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
+        try (OutputFiles files = openOutputFiles()) {
+            MovedKeyCounts counts = keyFile == null
+                    ? null
+                    : MovedKeyCounts.of(KeySource.of(keyFile, raw), files.writerFor("--cold"), terminal, from, to);
+            Movement movement = BusyIndicator.run(terminal, "computing the movement", () -> movement(from, to, counts));
             if (routers.isGiven()) {
                 forecast = LoadForecast.of(routers.measure(before.topology(), terminal), movement);
             }
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            // A replica holds the keys that it may come to own. In a cluster, move looks for old values.
-            OldValues old = stored.stored() || isCluster() || documents.stream().anyMatch(TopologyName::isCluster)
-                    ? OldValues.NONE
-                    : Phase.of(
-                            terminal,
-                            "asking the nodes",
-                            () -> ask.oldValues(movement, before.revision().version()));
-            PlanReport report =
-                    Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
-            writeDrafts(files, report, movement, after.revision());
-            if (apply.allows(report)) {
+            // Skip the stale value check for replicas, which legitimately store keys they may come to own, and for
+            // Redis Cluster, where move performs it.
+            StaleValues staleValues =
+                    stored.stored() || isCluster() || documents.stream().anyMatch(TopologyLocation::isCluster)
+                            ? StaleValues.NONE
+                            : BusyIndicator.run(
+                                    terminal,
+                                    "querying the nodes",
+                                    () -> askOption.findStaleValues(
+                                            movement, before.revision().version()));
+            PlanReport report = BusyIndicator.run(
+                    terminal, "computing shares", () -> analysis.report(before, after, reportedCopies, staleValues));
+            writeOutputs(files, report, movement, after.revision());
+            if (apply.shouldApply(report)) {
                 apply.apply(
-                        Objects.requireNonNull(origin()),
+                        Objects.requireNonNull(currentLocation()),
                         before.revision(),
                         after.revision(),
-                        Publisher.command(spec),
-                        written::add);
+                        TopologyPublisher.commandLineForHistory(spec),
+                        writeMessages::add);
             }
             files.commit();
-            wrote(cold, Wording.plural(counts == null ? 0 : counts.moved(), "cold key"));
-            wrote(html, "the page");
-            wrote(save, "the topology of version " + after.revision().version());
+            recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.moved(), "cold key"));
+            recordWritten(html, "the page");
+            recordWritten(save, "the topology of version " + after.revision().version());
             return report;
         }
     }
 
-    private void wrote(@Nullable Path file, String what) {
+    private void recordWritten(@Nullable Path file, String description) {
         if (file != null) {
-            written.add("wrote " + what + " to " + file);
+            writeMessages.add("wrote " + description + " to " + file);
         }
     }
 
@@ -235,118 +245,122 @@ public final class PlanCommand extends ReportCommand {
             if (json) {
                 Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slots, out));
                 terminal.out().flush();
-                written.forEach(terminal::report);
+                writeMessages.forEach(terminal::printErr);
             } else {
                 if (slots != null) {
                     SlotRanges.print(slots, terminal);
                 }
                 new PlanText(report, terminal).print();
                 if (forecast != null) {
-                    terminal.line();
+                    terminal.println();
                     forecast.print(terminal);
                 }
-                written.forEach(terminal::line);
+                writeMessages.forEach(terminal::println);
                 terminal.out().flush();
             }
-        } catch (Output.ReaderGone e) {
-            written.forEach(terminal::report); // and the exit code still reports whether the plan was applied
+        } catch (Output.BrokenPipeException e) {
+            writeMessages.forEach(
+                    terminal::printErr); // continue, so that the exit code still shows whether the plan was applied
         }
     }
 
-    /** Prints the warning, if there is one, and gives the exit code. */
+    /** Prints the warning, if any, and returns the exit code. */
     private int finish(PlanReport report) {
         if (report.warning() == null) {
-            return Exit.FINE;
+            return ExitCodes.OK;
         }
         terminal.warn(report.warning());
-        if (apply.allows(report)) {
-            return Exit.FINE;
+        if (apply.shouldApply(report)) {
+            return ExitCodes.OK;
         }
         if (apply.isGiven()) {
-            terminal.warn(
-                    "not applied because of this warning: add --force to accept it; " + origin() + " is unchanged");
+            terminal.warn("not applied because of this warning: add --force to accept it; " + currentLocation()
+                    + " is unchanged");
         }
-        return Exit.FOUND;
+        return ExitCodes.PROBLEM_FOUND;
     }
 
-    /** Where the topology before comes from; null for {@code --nodes}. */
-    private @Nullable TopologyName origin() {
-        return documents.isEmpty() ? topology.name() : documents.get(0);
+    /** Returns the location of the current topology, or null for {@code --nodes}. */
+    private @Nullable TopologyLocation currentLocation() {
+        return documents.isEmpty() ? topology.location() : documents.get(0);
     }
 
     private boolean isCluster() {
-        TopologyName origin = origin();
-        return origin != null && origin.isCluster();
+        TopologyLocation location = currentLocation();
+        return location != null && location.isCluster();
     }
 
-    private OutputFiles files() {
-        TopologyName name = origin();
-        Path origin = name == null ? null : name.file();
-        if (save != null && origin != null && OutputFiles.isSame(origin, save)) {
-            throw new Fault("--save names " + save + ", which is read: use --apply to change it; nothing was written");
+    private OutputFiles openOutputFiles() {
+        TopologyLocation name = currentLocation();
+        Path topologyFile = name == null ? null : name.file();
+        if (save != null && topologyFile != null && OutputFiles.isSameFile(topologyFile, save)) {
+            throw new CliException("--save would overwrite the input file " + save
+                    + ": use --apply to modify it; nothing was written");
         }
         List<Path> inputs = new ArrayList<>();
         documents.forEach(document -> inputs.addAll(document.files()));
-        Stream.of(origin, keys).filter(Objects::nonNull).forEach(inputs::add);
-        Map<String, @Nullable Path> asked = new LinkedHashMap<>();
-        asked.put("--cold", cold);
-        asked.put("--html", html);
-        asked.put("--save", save);
-        return new OutputFiles(inputs, asked, List.of("--cold", "--save"));
+        Stream.of(topologyFile, keyFile).filter(Objects::nonNull).forEach(inputs::add);
+        Map<String, @Nullable Path> filesByOption = new LinkedHashMap<>();
+        filesByOption.put("--cold", movedKeysFile);
+        filesByOption.put("--html", html);
+        filesByOption.put("--save", save);
+        return new OutputFiles(inputs, filesByOption, List.of("--cold", "--save"));
     }
 
-    private void writeDrafts(OutputFiles files, PlanReport report, Movement movement, Revision after) {
-        FileTarget page = files.of("--html");
+    private void writeOutputs(OutputFiles files, PlanReport report, Movement movement, Revision after) {
+        AtomicOutputFile page = files.writerFor("--html");
         if (page != null) {
             page.write(new PlanPage(report).html(movement));
         }
-        FileTarget document = files.of("--save");
+        AtomicOutputFile document = files.writerFor("--save");
         if (document != null && save != null) {
             document.write(TopologyDocument.write(after, OutputFiles.formatOf(save)));
         }
     }
 
-    private NamedTopology before() {
+    private NamedTopology readBefore() {
         if (documents.isEmpty()) {
-            if (edit.isEmpty() && topology.placementAfter() == null) {
-                throw new Fault(
-                        "no change to plan: name BEFORE and AFTER, or a topology with --add, --remove, --weight,"
-                                + " --zone or --address, or a file with --placement");
+            if (changeOptions.isEmpty() && topology.placementAfter() == null) {
+                throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
+                        + " --remove, --weight, --zone or --address, or -t with --placement");
             }
             return topology.readBefore(terminal);
         }
-        if (topology.isGiven() || !edit.isEmpty() || documents.size() != 2) {
-            throw new Fault("name either two documents, BEFORE and AFTER, or one topology (-t or --nodes) with --add,"
-                    + " --remove, --weight, --zone or --address");
+        if (topology.isGiven() || !changeOptions.isEmpty() || documents.size() != 2) {
+            throw new CliException(
+                    "specify either two documents, BEFORE and AFTER, or one topology (-t or --nodes) with --add,"
+                            + " --remove, --weight, --zone or --address");
         }
         return read(documents.get(0));
     }
 
-    private NamedTopology read(TopologyName document) {
-        return Phase.of(terminal, "reading the topology", () -> NamedTopology.read(document));
+    private NamedTopology read(TopologyLocation document) {
+        return BusyIndicator.run(terminal, "reading the topology", () -> NamedTopology.read(document));
     }
 
-    private NamedTopology after(NamedTopology before) {
+    private NamedTopology resolveAfter(NamedTopology before) {
         if (documents.isEmpty() && isCluster()) {
-            WeightChange change = edit.ofCluster();
+            WeightChange change = changeOptions.toClusterChange();
             change.servers().stream()
                     .filter(server -> !change.added().containsKey(server)
                             && before.topology().node(server).isEmpty())
-                    .forEach(server -> terminal.report("note: " + server + " is no primary of the cluster"));
+                    .forEach(server -> terminal.printErr("note: " + server + " is not a primary of the cluster"));
             return new NamedTopology(before.name(), before.revision().then(change.applyTo(before.topology())));
         }
-        return documents.isEmpty() ? edit.of(before, topology.placementAfter(), terminal) : read(documents.get(1));
+        return documents.isEmpty()
+                ? changeOptions.applyTo(before, topology.placementAfter(), terminal)
+                : read(documents.get(1));
     }
 
-    /** The movement by the best method. */
-    private static Movement movement(Placement before, Placement after, @Nullable KeyCounts counts) {
+    /** Computes the movement analytically if possible, and otherwise from the user's keys. */
+    private static Movement movement(Placement before, Placement after, @Nullable MovedKeyCounts counts) {
         if (counts != null && Movement.bestMethod(before, after) == Method.COUNTED) {
             return counts.movement();
         }
         try {
             return Movement.of(before, after);
-        } catch (IllegalArgumentException mustCount) {
-            throw new IllegalArgumentException(mustCount.getMessage() + ", with --keys FILE", mustCount);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ", with --keys FILE", e);
         }
     }
 }

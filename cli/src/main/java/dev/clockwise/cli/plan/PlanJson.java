@@ -9,7 +9,7 @@ import dev.clockwise.topology.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a {@link PlanReport} as one JSON document. */
+/** Renders a {@link PlanReport} as JSON. */
 final class PlanJson {
 
     private final PlanReport report;
@@ -24,15 +24,15 @@ final class PlanJson {
         if (slots != null) {
             SlotRanges.write(slots, json);
         }
-        new PlanJson(report, json).body();
+        new PlanJson(report, json).writeFields();
         if (load != null) {
             load.write(json);
         }
     }
 
-    void body() {
-        side("before", report.before());
-        side("after", report.after());
+    void writeFields() {
+        writeSide("before", report.before());
+        writeSide("after", report.after());
         json.objects(
                 "changes",
                 report.changes().all(),
@@ -42,22 +42,22 @@ final class PlanJson {
                         .text("to", change.to()));
         json.object(
                 "moved",
-                () -> amount(report.moved())
+                () -> writeAmount(report.moved())
                         .count("ofKeys", report.keys() == 0 ? null : report.keys())
                         .text("method", report.method().toString()));
         json.share("ideal", report.ideal());
-        json.objectOrNull("modulo", report.modulo(), this::amount);
-        json.object("needless", () -> amount(report.needless()));
+        json.objectOrNull("modulo", report.modulo(), this::writeAmount);
+        json.object("needless", () -> writeAmount(report.needless()));
         json.objects("flows", report.flows(), flow -> {
             json.node("from", flow.from()).node("to", flow.to());
-            amount(flow.amount());
+            writeAmount(flow.amount());
         });
         json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
-        json.objectOrNull("copies", report.copies(), this::copies);
-        json.object("oldValues", () -> report.oldValues().write(json));
+        json.objectOrNull("copies", report.copies(), this::writeCopies);
+        json.object("oldValues", () -> report.staleValues().write(json));
     }
 
-    private void side(String name, Side side) {
+    private void writeSide(String name, Side side) {
         json.object(
                 name,
                 () -> json.text("name", side.name())
@@ -69,11 +69,11 @@ final class PlanJson {
                         .fingerprints(side.topology()));
     }
 
-    private Json amount(Amount amount) {
+    private Json writeAmount(Amount amount) {
         return json.share(amount.share()).count("keys", amount.keys());
     }
 
-    private void copies(CopyChange change) {
+    private void writeCopies(CopyChange change) {
         CopyMovement copies = change.movement();
         json.number("replicas", copies.copies())
                 .number("replicasBefore", change.before())
@@ -81,11 +81,11 @@ final class PlanJson {
         json.share("created", copies.created());
         json.share("kept", copies.kept());
         json.share("dropped", copies.dropped());
-        json.objects("nodes", copies.nodes(), each -> {
-            json.text("id", each.node().id());
-            json.share("created", each.created());
-            json.share("kept", each.kept());
-            json.share("dropped", each.dropped());
+        json.objects("nodes", copies.nodes(), nodeCopies -> {
+            json.text("id", nodeCopies.node().id());
+            json.share("created", nodeCopies.created());
+            json.share("kept", nodeCopies.kept());
+            json.share("dropped", nodeCopies.dropped());
         });
     }
 }

@@ -5,23 +5,23 @@ import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.OldValues;
+import dev.clockwise.inspect.StaleValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every figure and reason that {@code plan} shows. {@link PlanAnalysis} makes it. Text, JSON and page only render it.
+ * The results of {@code plan}, built by {@link PlanAnalysis} and rendered as text, JSON or HTML.
  *
- * @param method how the shares were found
- * @param modulo what modulo would move; null if that is not known
- * @param needless what moves between nodes that did not change
- * @param flows the largest comes first
- * @param arcs how many arcs there are; 0 if the rule has none
- * @param copies null if a key has one copy, or if the rule has no arcs and no stored copy changes
- * @param keys how many of the user's keys were counted; 0 without {@code --keys}
- * @param coldKeys the first of the user's keys that move
- * @param oldValues keys that nodes hold before they gain them
- * @param warning null if the change is harmless
+ * @param method how the shares were computed
+ * @param modulo the movement under modulo hashing; null if unknown
+ * @param needless the movement between unchanged nodes
+ * @param flows the movement between pairs of nodes, largest first
+ * @param arcs the total number of arcs (hash ranges); 0 if the placement has none
+ * @param copies the effect on replicas; null if not applicable
+ * @param keys the number of user keys counted; 0 without {@code --keys}
+ * @param movedKeyExamples the first few user keys that move
+ * @param staleValues the keys that target nodes already store before they own them
+ * @param warning a warning about the change, or null
  */
 record PlanReport(
         Side before,
@@ -37,33 +37,37 @@ record PlanReport(
         long movedArcs,
         @Nullable CopyChange copies,
         long keys,
-        List<String> coldKeys,
-        OldValues oldValues,
+        List<String> movedKeyExamples,
+        StaleValues staleValues,
         @Nullable String warning) {
 
-    /** Whether a copy is created or dropped. */
+    /** Returns whether any copy of a key is created or dropped. */
     boolean changesCopies() {
-        return copies != null && copies.isAny();
+        return copies != null && copies.hasChanges();
     }
 
     /** The topology before or after the change. */
     record Side(String name, Topology topology, Balance balance) {}
 
     /**
-     * What differs between the two topologies, besides the epoch.
+     * The differences between the two topologies, ignoring the epoch.
      *
-     * @param sentences the same for people, shortened and with notes
-     * @param byOptions whether options such as {@code --add} made the topology after
-     * @param ofRule whether the rule changes; then the ideal and modulo are no measure of the change
+     * @param sentences a shortened, human-readable list of the changes, with notes
+     * @param fromOptions whether the new topology came from options such as {@code --add}
+     * @param ruleChanged whether the placement rule changes, in which case the ideal and modulo baselines do not apply
      */
     record Changes(
-            List<Change> all, List<String> sentences, boolean byOptions, boolean ofRule, boolean ofAddressesOnly) {}
+            List<Change> all,
+            List<String> sentences,
+            boolean fromOptions,
+            boolean ruleChanged,
+            boolean addressesOnly) {}
 
     /**
-     * One thing that differs.
+     * One difference between the topologies.
      *
-     * @param subject the id of a node, or null for the topology itself
-     * @param attribute {@code joined}, {@code left}, {@code weight}, …
+     * @param subject the node id, or null for a topology-wide setting
+     * @param attribute the kind of change, such as {@code joined}, {@code left} or {@code weight}
      */
     record Change(
             @Nullable String subject,
@@ -71,9 +75,9 @@ record PlanReport(
             @Nullable String from,
             @Nullable String to) {}
 
-    /** A share of all possible keys, and the number of the user's keys in it, if they were counted. */
+    /** A share of all possible keys, with the corresponding number of user keys if these were counted. */
     record Amount(Share share, @Nullable Long keys) {}
 
-    /** What moves from one node to another. */
+    /** The movement from one node to another. */
     record CountedFlow(Node from, Node to, Amount amount) {}
 }

@@ -6,14 +6,14 @@ import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Prints a {@link PlanReport} for people: what changes, how much moves, from where to where, which keys go cold. */
+/** Renders a {@link PlanReport} as text. */
 final class PlanText {
 
     private final PlanReport report;
@@ -25,90 +25,90 @@ final class PlanText {
     }
 
     void print() {
-        changes();
-        terminal.line();
+        printChanges();
+        terminal.println();
         if (report.flows().isEmpty()) {
-            boolean addresses = report.changes().ofAddressesOnly();
-            terminal.line(Styled.bold(
-                    addresses
+            boolean addressesOnly = report.changes().addressesOnly();
+            terminal.println(Styled.bold(
+                    addressesOnly
                             ? "Address change only: no key moves."
-                            : report.changesCopies() ? "No key changes its owner." : "No key moves."));
+                            : report.changesCopies() ? "No key changes owner." : "No key moves."));
         } else {
-            amount();
-            terminal.line();
+            printMovedShare();
+            terminal.println();
             PlanTables.flows(report).print(terminal);
-            terminal.line();
+            terminal.println();
         }
         if (report.arcs() > 0) {
-            terminal.line(PlanTables.arcs(report));
+            terminal.println(PlanTables.arcsSummary(report));
         }
-        balance(report.before(), report.after());
-        copies();
-        if (!report.coldKeys().isEmpty()) {
-            terminal.line();
-            terminal.line(
-                    "Cold after the change: " + String.join(", ", report.coldKeys()) + PlanTables.moreCold(report));
+        printBalance(report.before(), report.after());
+        printCopies();
+        if (!report.movedKeyExamples().isEmpty()) {
+            terminal.println();
+            terminal.println("Cold after the change: " + String.join(", ", report.movedKeyExamples())
+                    + PlanTables.omittedKeysNote(report));
         }
     }
 
-    void changes() {
+    void printChanges() {
         Side before = report.before();
         Side after = report.after();
-        String afterName = report.changes().byOptions() ? "the same, changed as follows" : after.name();
-        terminal.line(Styled.bold(before.name()), details(before), " → ", Styled.bold(afterName), details(after));
-        report.changes().sentences().forEach(sentence -> terminal.line("  " + sentence));
+        String afterName = report.changes().fromOptions() ? "after the change" : after.name();
+        terminal.println(Styled.bold(before.name()), details(before), " → ", Styled.bold(afterName), details(after));
+        report.changes().sentences().forEach(sentence -> terminal.println("  " + sentence));
     }
 
     private static String details(Side side) {
         return " (epoch " + side.topology().epoch() + ", "
-                + Wording.plural(side.topology().nodes().size(), "node") + ")";
+                + Formatting.plural(side.topology().nodes().size(), "node") + ")";
     }
 
-    private void amount() {
+    private void printMovedShare() {
         Long keys = report.moved().keys();
         String share = report.moved().share().toPercent(1) + " of keys move (" + report.method() + ")";
         String counted = keys == null
                 ? ""
-                : "; " + Wording.count(keys) + " of " + Wording.plural(report.keys(), "key") + " (counted)";
-        terminal.line(Styled.bold(share + counted));
-        if (!report.changes().ofRule()) {
-            bars();
+                : "; " + Formatting.count(keys) + " of " + Formatting.plural(report.keys(), "key") + " (counted)";
+        terminal.println(Styled.bold(share + counted));
+        if (!report.changes().ruleChanged()) {
+            printBaselines();
         }
     }
 
-    /** "ideal 20.0 %, this 21.5 %, modulo 79.7 %", and a bar for each. */
-    private void bars() {
+    /** Prints the ideal, actual and modulo movement as percentages and bars. */
+    private void printBaselines() {
         Map<String, Share> shares = new LinkedHashMap<>();
         shares.put("ideal", report.ideal());
         shares.put("this", share(report.moved()));
         if (report.modulo() != null) {
             shares.put("modulo", share(report.modulo()));
         }
-        List<String> figures = new ArrayList<>();
-        shares.forEach((name, share) -> figures.add(name + " " + share.toPercent(1)));
+        List<String> labels = new ArrayList<>();
+        shares.forEach((name, share) -> labels.add(name + " " + share.toPercent(1)));
         String method = report.keys() == 0 ? report.method().toString() : "counted over your keys";
-        terminal.line(String.join(", ", figures) + " (" + method + ")");
-        shares.forEach((name, share) ->
-                terminal.line(String.format(Locale.ROOT, "  %-7s", name), Styled.bar(Bars.of(share.toDouble(), 60))));
+        terminal.println(String.join(", ", labels) + " (" + method + ")");
+        shares.forEach((name, share) -> terminal.println(
+                String.format(Locale.ROOT, "  %-7s", name), Styled.bar(Bars.of(share.toDouble(), 60))));
     }
 
-    /** The share of the user's keys if they were counted, else of all keys. */
+    /** Returns the share of the user's keys if they were counted, and otherwise the share of all possible keys. */
     private Share share(Amount amount) {
         return amount.keys() == null ? amount.share() : Share.of(amount.keys(), report.keys());
     }
 
-    private void balance(Side before, Side after) {
-        terminal.line("max/mean " + Wording.ratio(before.balance().maxOverMean()) + " → "
-                + Wording.ratio(after.balance().maxOverMean()) + ", min/mean "
-                + Wording.ratio(before.balance().minOverMean()) + " → "
-                + Wording.ratio(after.balance().minOverMean()));
+    private void printBalance(Side before, Side after) {
+        terminal.println("max/mean " + Formatting.ratio(before.balance().maxOverMean()) + " → "
+                + Formatting.ratio(after.balance().maxOverMean()) + ", min/mean "
+                + Formatting.ratio(before.balance().minOverMean()) + " → "
+                + Formatting.ratio(after.balance().minOverMean()));
     }
 
-    private void copies() {
+    private void printCopies() {
         CopyChange copies = report.copies();
         if (copies != null) {
-            terminal.line();
-            terminal.line(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesInAll(copies));
+            terminal.println();
+            terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies));
             PlanTables.copies(copies).print(terminal);
         }
     }

@@ -1,39 +1,42 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 
-/** Prints which slots of a cluster move from where to where. */
+/** Renders the slot transfers of a Redis Cluster plan. */
 public final class SlotRanges {
     private SlotRanges() {}
 
-    /** A table for people. */
+    /** Prints the transfers as a table. */
     public static void print(List<SlotTransfer> transfers, Terminal terminal) {
         int count = SlotTransfer.count(transfers);
-        terminal.line(
-                Styled.bold(count == 0 ? "No slot moves." : Wording.plural(count, "slot moves", "slots move") + ":"));
+        terminal.println(Styled.bold(
+                count == 0 ? "No slot moves." : Formatting.plural(count, "slot moves", "slots move") + ":"));
         if (count > 0) {
-            Table table = new Table("FROM", "TO", ">SLOTS", "RANGES");
-            transfers.forEach(each -> table.row(
-                    each.source(), each.target(), Wording.count(each.slots().size()), SlotTransfer.text(each.slots())));
+            TextTable table = new TextTable("FROM", "TO", ">SLOTS", "RANGES");
+            transfers.forEach(transfer -> table.addRow(
+                    transfer.source(),
+                    transfer.target(),
+                    Formatting.count(transfer.slots().size()),
+                    SlotTransfer.format(transfer.slots())));
             table.print(terminal);
         }
-        terminal.line();
+        terminal.println();
     }
 
-    /** The field {@code slots} of the object that is open. */
+    /** Writes the {@code slots} field into the current JSON object. */
     public static void write(List<SlotTransfer> transfers, Json json) {
         json.objects(
                 "slots",
                 transfers,
-                each -> json.text("from", each.source())
-                        .text("to", each.target())
-                        .number("count", each.slots().size())
-                        .array("ranges", each.ranges(), json::text));
+                transfer -> json.text("from", transfer.source())
+                        .text("to", transfer.target())
+                        .number("count", transfer.slots().size())
+                        .array("ranges", transfer.ranges(), json::text));
     }
 }

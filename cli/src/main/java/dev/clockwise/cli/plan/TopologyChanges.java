@@ -7,8 +7,8 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.json.PublicAddress;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.json.RedactedAddress;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,31 +19,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what differs between two topologies, and says it in sentences such as "cache-4 joined". */
+/** Computes the differences between two topologies and describes them, such as "cache-4 joined". */
 final class TopologyChanges {
 
-    /** What nodes have under every rule. */
+    /** The node fields that every placement supports. */
     private static final Set<String> NODE_FIELDS = Set.of("weight", "zone", "address");
 
-    private static final int LISTED = 24;
+    private static final int MAX_LISTED_CHANGES = 24;
 
     private final Topology before;
     private final Topology after;
-    private final List<Change> all;
-    private final boolean byOptions;
+    private final List<Change> allChanges;
+    private final boolean fromOptions;
 
     TopologyChanges(NamedTopology before, NamedTopology after) {
         this.before = before.topology();
         this.after = after.topology();
-        all = changes(this.before, this.after);
-        byOptions = before.name().equals(after.name()) && !all.isEmpty();
+        allChanges = changes(this.before, this.after);
+        fromOptions = before.name().equals(after.name()) && !allChanges.isEmpty();
     }
 
-    /** The changes. If the topology after is {@code written} to a file, a note reports missing addresses. */
+    /**
+     * Returns the changes. If the new topology will be {@code written}, includes a note about new nodes without an
+     * address.
+     */
     PlanReport.Changes report(boolean written) {
-        boolean addresses = !all.isEmpty()
-                && all.stream().allMatch(change -> change.attribute().equals("address"));
-        return new PlanReport.Changes(all, sentences(written), byOptions, isRuleChange(), addresses);
+        boolean addressesOnly = !allChanges.isEmpty()
+                && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
+        return new PlanReport.Changes(allChanges, sentences(written), fromOptions, isRuleChange(), addressesOnly);
     }
 
     private static List<Change> changes(Topology before, Topology after) {
@@ -72,17 +75,17 @@ final class TopologyChanges {
     }
 
     private static void addDifferences(List<Change> changes, Node before, Node after) {
-        add(
+        addIfChanged(
                 changes,
                 before.id(),
                 "weight",
                 before.weight().toPlainString(),
                 after.weight().toPlainString());
-        add(changes, before.id(), "zone", before.zone(), after.zone());
+        addIfChanged(changes, before.id(), "zone", before.zone(), after.zone());
         if (!Objects.equals(before.address(), after.address())) {
-            changes.add(new Change(before.id(), "address", PublicAddress.of(before), PublicAddress.of(after)));
+            changes.add(new Change(before.id(), "address", RedactedAddress.of(before), RedactedAddress.of(after)));
         }
-        add(
+        addIfChanged(
                 changes,
                 before.id(),
                 "points",
@@ -90,10 +93,11 @@ final class TopologyChanges {
                 after.points().toString());
         Set<String> attributes = new TreeSet<>(before.attributes().keySet());
         attributes.addAll(after.attributes().keySet());
-        attributes.forEach(name -> add(changes, before.id(), name, before.attribute(name), after.attribute(name)));
+        attributes.forEach(
+                name -> addIfChanged(changes, before.id(), name, before.attribute(name), after.attribute(name)));
     }
 
-    private static void add(
+    private static void addIfChanged(
             List<Change> changes, String id, String attribute, @Nullable String from, @Nullable String to) {
         if (!Objects.equals(from, to)) {
             changes.add(new Change(id, attribute, from, to));
@@ -104,8 +108,8 @@ final class TopologyChanges {
         return !before.rule().equals(after.rule());
     }
 
-    /** Whether a node loses something only because the new rule has no use for it. */
-    private boolean isLeftOut(Change change) {
+    /** Returns whether a node field is removed only because the new placement does not use it. */
+    private boolean isDroppedByRule(Change change) {
         boolean emptied = change.attribute().equals("points")
                 ? after.rule().spaceOfGivenPoints().isEmpty()
                 : change.to() == null
@@ -115,23 +119,23 @@ final class TopologyChanges {
         return isRuleChange() && change.subject() != null && emptied;
     }
 
-    /** What a document calls the points of nodes under this rule. */
-    static String pointWord(PlacementRule rule) {
+    /** Returns the name of the document field that lists a node's points under this rule. */
+    static String pointFieldName(PlacementRule rule) {
         return TopologyDocument.pointField(rule).orElse("points");
     }
 
     private List<String> sentences(boolean written) {
         List<String> lines = new ArrayList<>();
-        List<Change> listed = all.stream()
-                .filter(change -> !isByPlanner(change) && !isLeftOut(change))
+        List<Change> listed = allChanges.stream()
+                .filter(change -> !isByPlanner(change) && !isDroppedByRule(change))
                 .toList();
-        for (Change change : listed.subList(0, Math.min(LISTED, listed.size()))) {
-            lines.add(words(change));
+        for (Change change : listed.subList(0, Math.min(MAX_LISTED_CHANGES, listed.size()))) {
+            lines.add(describe(change));
         }
-        if (listed.size() > LISTED) {
-            lines.add("… and " + Wording.plural(listed.size() - LISTED, "more change"));
+        if (listed.size() > MAX_LISTED_CHANGES) {
+            lines.add("… and " + Formatting.plural(listed.size() - MAX_LISTED_CHANGES, "more change"));
         }
-        leftOut(lines);
+        addDroppedFieldNotes(lines);
         if (after.rule() instanceof JumpRule
                 && after.nodes().stream()
                                 .filter(Node::isActive)
@@ -139,85 +143,90 @@ final class TopologyChanges {
                                 .distinct()
                                 .count()
                         > 1) {
-            lines.add("note: jump ignores weights; slots and ring follow them");
+            lines.add("note: jump ignores weights; use slots or ring for weighted nodes");
         }
-        if (written && byOptions) {
-            unaddressed(lines);
+        if (written && fromOptions) {
+            addMissingAddressNote(lines);
         }
-        long mapped = all.stream()
-                .filter(change -> isByPlanner(change) && !isLeftOut(change))
+        long reassignedNodes = allChanges.stream()
+                .filter(change -> isByPlanner(change) && !isDroppedByRule(change))
                 .count();
-        if (mapped > 0) {
+        if (reassignedNodes > 0) {
             boolean first = before.rule().spaceOfGivenPoints().isEmpty();
-            lines.add("the planner assigned " + Wording.plural(mapped, "node") + (first ? " " : " other ")
-                    + pointWord(after.rule()));
+            lines.add("the planner assigned " + Formatting.plural(reassignedNodes, "node") + (first ? " " : " new ")
+                    + pointFieldName(after.rule()));
         }
-        if (all.isEmpty()) {
-            lines.add("the topologies are alike");
+        if (allChanges.isEmpty()) {
+            lines.add("the topologies are identical");
         }
-        return lines.stream().map(Wording::plain).toList();
+        return lines.stream().map(Formatting::escape).toList();
     }
 
-    /** Reports nodes that join without an address, though other nodes have one. */
-    private void unaddressed(List<String> lines) {
+    /** Adds a note if new nodes lack an address although other nodes have one. */
+    private void addMissingAddressNote(List<String> lines) {
         List<Node> nodes = after.nodes().stream()
                 .filter(node -> node.address() == null && before.node(node.id()).isEmpty())
                 .toList();
         if (nodes.isEmpty() || after.nodes().stream().allMatch(node -> node.address() == null)) {
             return;
         }
-        String first = Wording.cut(nodes.get(0).id(), 60);
-        String more = nodes.size() == 1 ? "" : " and " + Wording.plural(nodes.size() - 1, "other node");
+        String first = Formatting.truncate(nodes.get(0).id(), 60);
+        String more = nodes.size() == 1 ? "" : " and " + Formatting.plural(nodes.size() - 1, "other node");
         lines.add("note: " + first + more + (nodes.size() == 1 ? " has" : " have")
-                + " no address, so programs connect to " + (nodes.size() == 1 ? "its id" : "their ids") + ": --address "
-                + first + "=ADDRESS gives one");
+                + " no address, so clients will connect to " + (nodes.size() == 1 ? "its id" : "their ids")
+                + ": set one with --address " + first + "=ADDRESS");
     }
 
-    /** What nodes lose because the rule after does not ask for it, by what it is. */
-    private void leftOut(List<String> lines) {
+    /** Adds a note for each node field that is dropped because the new placement does not use it. */
+    private void addDroppedFieldNotes(List<String> lines) {
         Map<String, Integer> nodes = new TreeMap<>();
-        all.stream().filter(this::isLeftOut).forEach(change -> nodes.merge(change.attribute(), 1, Integer::sum));
+        allChanges.stream()
+                .filter(this::isDroppedByRule)
+                .forEach(change -> nodes.merge(change.attribute(), 1, Integer::sum));
         String rule = after.rule().type();
         nodes.forEach((attribute, count) -> {
-            String word = attribute.equals("points") ? pointWord(before.rule()) : attribute;
-            lines.add("note: " + word + " of " + Wording.plural(count, "node") + " left out, as " + rule
-                    + " does not ask for it");
+            String field = attribute.equals("points") ? pointFieldName(before.rule()) : attribute;
+            lines.add("note: removed the " + field + " field from " + Formatting.plural(count, "node") + ", because "
+                    + rule + " does not use it");
         });
     }
 
-    /** Whether the planner made this change. Such changes are summed up in one line. */
+    /** Returns whether the planner made this change. Such changes are summarized in one line. */
     private boolean isByPlanner(Change change) {
-        return byOptions && change.attribute().equals("points");
+        return fromOptions && change.attribute().equals("points");
     }
 
-    private String words(Change change) {
-        String subject = change.subject() == null ? "the topology" : Wording.cut(change.subject(), 60);
+    private String describe(Change change) {
+        String subject = change.subject() == null ? "the topology" : Formatting.truncate(change.subject(), 60);
         return switch (change.attribute()) {
             case "joined", "left" -> subject + " " + change.attribute();
-            case "points" -> subject + ": " + pointWord(after.rule()) + " change";
-            case "rule" -> subject + ": rule " + rule(before.rule(), after.rule());
-            default -> subject + ": " + change.attribute() + " " + value(change.from()) + " → " + value(change.to());
+            case "points" -> subject + ": " + pointFieldName(after.rule()) + " change";
+            case "rule" -> subject + ": rule " + describeRuleChange(before.rule(), after.rule());
+            default -> subject + ": " + change.attribute() + " " + orNone(change.from()) + " → " + orNone(change.to());
         };
     }
 
-    /** {@code twemproxy-ketama → rendezvous}; of two of one type also the options that differ. */
-    private static String rule(PlacementRule from, PlacementRule to) {
+    /**
+     * Describes a rule change, such as {@code twemproxy-ketama → rendezvous}. If the type is unchanged, shows the
+     * options that differ.
+     */
+    private static String describeRuleChange(PlacementRule from, PlacementRule to) {
         if (!from.type().equals(to.type())) {
             return from.type() + " → " + to.type();
         }
-        List<String> were = TopologyDocument.options(from);
-        List<String> are = TopologyDocument.options(to);
-        return named(from, were, are) + " → " + named(to, are, were);
+        List<String> oldOptions = TopologyDocument.options(from);
+        List<String> newOptions = TopologyDocument.options(to);
+        return describeRule(from, oldOptions, newOptions) + " → " + describeRule(to, newOptions, oldOptions);
     }
 
-    private static String named(PlacementRule rule, List<String> options, List<String> others) {
-        String own = String.join(
+    private static String describeRule(PlacementRule rule, List<String> options, List<String> others) {
+        String differing = String.join(
                 ", ",
                 options.stream().filter(option -> !others.contains(option)).toList());
-        return rule.type() + (own.isEmpty() ? "" : " with " + own);
+        return rule.type() + (differing.isEmpty() ? "" : " with " + differing);
     }
 
-    private static String value(@Nullable String value) {
+    private static String orNone(@Nullable String value) {
         return value == null ? "none" : value;
     }
 }

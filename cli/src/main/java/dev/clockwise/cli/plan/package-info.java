@@ -1,11 +1,11 @@
 /**
- * The verb {@code plan}. <b>Its text is made in {@code PlanText}</b>, its JSON in {@code PlanJson}, its page in {@code
- * PlanPage}. All three render one {@code PlanReport}. Text and page share {@code PlanTables}.
+ * The {@code plan} subcommand.
  *
- * <p>{@code PlanCommand} runs the steps, and adds the closing hints. {@code ChangeOptions} makes the topology after. {@link dev.clockwise.Movement}
- * computes what moves, and {@code KeyCounts} counts the user's keys. {@code TopologyChanges} says what differs. {@code
- * PlanAnalysis} fills the report and decides on the warning. {@code Publisher} writes the topology back.
- * {@code AskOption} asks live nodes for old values. {@code Plan} lends all this to the verb {@code topology}.
+ * <p>{@code PlanCommand} builds the new topology with {@code ChangeOptions}, computes the
+ * {@link dev.clockwise.Movement}, and counts the user's keys with {@code MovedKeyCounts}. {@code AskOption} checks live
+ * nodes for stale values. {@code PlanAnalysis} combines the results into a {@code PlanReport}, which {@code PlanText},
+ * {@code PlanJson} and {@code PlanPage} render. {@code TopologyPublisher} writes the topology back. Other subcommands
+ * reuse this package through {@code ChangePlan}.
  */
 @NullMarked
 package dev.clockwise.cli.plan;

@@ -5,15 +5,15 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,93 +22,97 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise rebalance}: proposes weights that even out the load which routers measure. */
+/** {@code clockwise rebalance}: proposes weights that balance the load measured by the routers. */
 @Command(
         name = "rebalance",
         description = {
-            "Measures each node's load at running routers, and proposes weights that even it out.",
-            "Without --admin it asks the router of this machine. It shows what would move, and the load that it expects afterwards. If one key is the cause, it says so. Nothing is changed without --move."
+            "Propose node weights that balance the measured load.",
+            "Measures each node's load through the running routers (by default, those on this machine)."
+                    + " Shows how many keys would move and the expected load, or reports that a single hot key is"
+                    + " the cause. Nothing is modified unless you pass --move."
         },
         footer = {
             "  clockwise rebalance -t topology.yaml",
             "  clockwise rebalance -t zk://zk-1/cache --admin https://router-1:7070,https://router-2:7070 --move",
             "",
-            "Exit code 0 means that the load is even; 1 that it is not. With --move, the code is that of move. See docs/hot-keys.md."
+            "Exits with 0 if the load is balanced and 1 if it is not. If --move starts a move, its exit"
+                    + " code is used. See docs/hot-keys.md."
         })
 public final class RebalanceCommand extends ReportCommand {
 
-    private final ToIntFunction<String[]> clockwise;
+    private final ToIntFunction<String[]> subcommandRunner;
 
     @Option(
             names = {"-t", "--topology"},
             paramLabel = "STORE",
-            description =
-                    "What the routers follow: a file, zk://HOSTS/PATH, etcd://HOSTS/KEY or cluster://HOSTS. Default: that of a local clockwise up.")
-    private TopologyName store = TopologyName.UNSET;
+            description = "The topology store that the routers follow: a file, zk://HOSTS/PATH,"
+                    + " etcd://HOSTS/KEY or cluster://HOSTS (default: the topology of a local clockwise up).")
+    private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
     private LoadOptions routers = new LoadOptions();
 
     @Option(
             names = "--move",
-            description = "Run clockwise move with the proposed weights. That checks the servers, and asks.")
+            description = "Run clockwise move with the proposed weights, including its checks and confirmation prompt.")
     private boolean move;
 
-    @Option(names = "--yes", description = "With --move: do not ask.")
+    @Option(names = "--yes", description = "With --move, skip the confirmation prompt.")
     private boolean yes;
 
-    /** {@code clockwise} runs another verb, and returns its exit code. */
-    public RebalanceCommand(Terminal terminal, ToIntFunction<String[]> clockwise) {
+    /** Creates the command. {@code subcommandRunner} runs another subcommand and returns its exit code. */
+    public RebalanceCommand(Terminal terminal, ToIntFunction<String[]> subcommandRunner) {
         super(terminal);
-        this.clockwise = clockwise;
+        this.subcommandRunner = subcommandRunner;
     }
 
     @Override
     public Integer call() {
         store = store.orLocal(terminal);
         if ((yes && !move) || (move && json)) {
-            throw new Fault(
-                    "--yes goes with --move, and --json without it: leave one out, or run the command that the JSON names");
+            throw new CliException("--yes requires --move, and --move cannot be combined with --json: omit one, or run"
+                    + " the command given in the JSON output");
         }
-        Topology topology = Phase.of(terminal, "reading the topology", () -> NamedTopology.read(store))
+        Topology topology = BusyIndicator.run(terminal, "reading the topology", () -> NamedTopology.read(store))
                 .topology();
         TopologyOptions.requireActive(topology);
         MeasuredLoad load = routers.measure(topology, terminal);
-        Placement present = TopologyOptions.place(terminal, topology);
-        Proposal proposal = Phase.of(terminal, "looking for weights", () -> Proposal.of(present, load));
+        Placement current = TopologyOptions.place(terminal, topology);
+        RebalanceProposal proposal =
+                BusyIndicator.run(terminal, "looking for weights", () -> RebalanceProposal.of(current, load));
         print(() -> printText(proposal), out -> write(proposal, out));
-        if (!move || proposal.verdict() != Proposal.Verdict.WEIGHTS) {
-            return proposal.verdict() == Proposal.Verdict.BALANCED ? Exit.FINE : Exit.FOUND;
+        if (!move || proposal.verdict() != RebalanceProposal.Verdict.WEIGHTS) {
+            return proposal.verdict() == RebalanceProposal.Verdict.BALANCED ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
-        terminal.line("");
-        return clockwise.applyAsInt(
+        terminal.println("");
+        return subcommandRunner.applyAsInt(
                 Stream.concat(moveArguments(store.withSecrets(), proposal), yes ? Stream.of("--yes") : Stream.empty())
                         .toArray(String[]::new));
     }
 
-    private static Stream<String> moveArguments(String topology, Proposal proposal) {
+    private static Stream<String> moveArguments(String topology, RebalanceProposal proposal) {
         return Stream.concat(Stream.of("move", "-t", topology), proposal.weightOptions().stream());
     }
 
-    private @Nullable String command(Proposal proposal) {
-        return proposal.verdict() != Proposal.Verdict.WEIGHTS
+    private @Nullable String command(RebalanceProposal proposal) {
+        return proposal.verdict() != RebalanceProposal.Verdict.WEIGHTS
                 ? null
                 : moveArguments(store.toString(), proposal)
-                        .map(Wording::shell)
+                        .map(Formatting::shellQuote)
                         .collect(Collectors.joining(" ", "clockwise ", ""));
     }
 
-    private void printText(Proposal proposal) {
+    private void printText(RebalanceProposal proposal) {
         proposal.forecast().print(terminal);
-        terminal.line(proposal.reason());
+        terminal.println(proposal.reason());
         String command = command(proposal);
         if (command != null && !move) {
-            terminal.line("To move them, add --move, or run: " + command);
+            terminal.println("To apply them, add --move, or run: " + command);
         }
     }
 
-    private void write(Proposal proposal, Json out) {
-        out.text("verdict", proposal.verdict().word()).text("reason", proposal.reason());
+    private void write(RebalanceProposal proposal, Json out) {
+        out.text("verdict", proposal.verdict().jsonName()).text("reason", proposal.reason());
         proposal.forecast().write(out);
         out.object(
                 "moved",

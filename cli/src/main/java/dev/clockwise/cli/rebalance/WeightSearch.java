@@ -14,63 +14,66 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Looks for weights under which all nodes have the same load. A node's new keys bring the load of the nodes that they come
- * from. So one division is not enough, and it corrects the weights again by each forecast. Stateless.
+ * Searches for weights that give all nodes the same load. Moved keys carry the load of their source node, so one
+ * proportional correction is not enough; the search alternates between forecasting and correcting.
  */
 final class WeightSearch {
 
-    private static final int MOST_STEPS = 16;
+    private static final int MAX_ITERATIONS = 16;
 
-    /** A full step overshoots. */
+    /** Damps each correction, because a full correction overshoots. */
     private static final double DAMPING = 0.7;
 
-    /** A weight changes at most so many times over. */
-    private static final double MOST_FACTOR = 4;
+    /** The largest factor by which a weight may be raised or lowered. */
+    private static final double MAX_WEIGHT_FACTOR = 4;
 
-    /** Measured load is not more precise than this. */
-    private static final MathContext DIGITS = new MathContext(3);
+    /** Three significant digits, because load measurements are no more precise than that. */
+    private static final MathContext WEIGHT_PRECISION = new MathContext(3);
 
-    private static final double EVEN_ENOUGH = 1.01;
+    private static final double TARGET_RATIO = 1.01;
 
     private WeightSearch() {}
 
-    /** The movement to the best weights that it finds. It moves nothing if none are better. */
-    static Movement best(Placement present, MeasuredLoad load) {
-        Topology before = present.topology();
-        Movement best = Movement.of(present, present);
-        LoadForecast last = LoadForecast.of(load, best);
-        double lowest = last.maxOverMeanAfter();
-        for (int step = 0; step < MOST_STEPS && lowest > EVEN_ENOUGH; step++) {
-            Topology wanted =
-                    corrected(before, last, load.total() / load.nodes().size());
+    /** Returns the movement to the best weights found, which is empty if none improve on the current ones. */
+    static Movement findBest(Placement current, MeasuredLoad load) {
+        Topology before = current.topology();
+        Movement best = Movement.of(current, current);
+        LoadForecast forecast = LoadForecast.of(load, best);
+        double bestRatio = forecast.maxOverMeanAfter();
+        for (int step = 0; step < MAX_ITERATIONS && bestRatio > TARGET_RATIO; step++) {
+            Topology reweighted =
+                    adjustWeights(before, forecast, load.total() / load.nodes().size());
             Topology planned = Planner.of(before.rule())
-                    .map(planner -> planner.plan(before, wanted))
-                    .orElse(wanted);
-            Movement movement = Movement.of(present, present.changedTo(planned));
-            last = LoadForecast.of(load, movement);
-            if (last.maxOverMeanAfter() < lowest) {
-                lowest = last.maxOverMeanAfter();
+                    .map(planner -> planner.plan(before, reweighted))
+                    .orElse(reweighted);
+            Movement movement = Movement.of(current, current.changedTo(planned));
+            forecast = LoadForecast.of(load, movement);
+            if (forecast.maxOverMeanAfter() < bestRatio) {
+                bestRatio = forecast.maxOverMeanAfter();
                 best = movement;
             }
         }
         return best;
     }
 
-    private static Topology corrected(Topology before, LoadForecast last, double mean) {
+    private static Topology adjustWeights(Topology before, LoadForecast forecast, double mean) {
         List<Node> nodes = new ArrayList<>();
         for (Node node : before.nodes()) {
             if (!node.isActive()) {
                 nodes.add(node);
                 continue;
             }
-            double first = node.weight().doubleValue();
-            double tried = last.after().node(node.id()).orElseThrow().weight().doubleValue();
-            double next = tried * Math.pow(mean / last.expected().getOrDefault(node.id(), mean), DAMPING);
-            nodes.add(node.withWeight(
-                    BigDecimal.valueOf(Math.max(first / MOST_FACTOR, Math.min(first * MOST_FACTOR, next)))
-                            .round(DIGITS)
-                            .setScale(Node.MAX_WEIGHT_DECIMALS, RoundingMode.UP)
-                            .min(Node.MAX_WEIGHT)));
+            double originalWeight = node.weight().doubleValue();
+            double previousWeight =
+                    forecast.after().node(node.id()).orElseThrow().weight().doubleValue();
+            double newWeight =
+                    previousWeight * Math.pow(mean / forecast.expected().getOrDefault(node.id(), mean), DAMPING);
+            nodes.add(node.withWeight(BigDecimal.valueOf(Math.max(
+                            originalWeight / MAX_WEIGHT_FACTOR,
+                            Math.min(originalWeight * MAX_WEIGHT_FACTOR, newWeight)))
+                    .round(WEIGHT_PRECISION)
+                    .setScale(Node.MAX_WEIGHT_DECIMALS, RoundingMode.UP)
+                    .min(Node.MAX_WEIGHT)));
         }
         return Topology.of(before.rule(), nodes).withReplicas(before.replicas()).withEpoch(before.nextEpoch());
     }

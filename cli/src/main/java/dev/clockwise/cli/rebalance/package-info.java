@@ -1,4 +1,4 @@
-/** {@code clockwise rebalance}: weights that even out the measured load. */
+/** The {@code rebalance} subcommand, which proposes weights that balance the measured load. */
 @NullMarked
 package dev.clockwise.cli.rebalance;
 

@@ -1,19 +1,19 @@
 package dev.clockwise.cli.recover;
 
 import dev.clockwise.cli.move.MoveProgress;
-import dev.clockwise.cli.options.NodeTrustOption;
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.plan.Publisher;
-import dev.clockwise.cli.terminal.EndSignal;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.TopologyPublisher;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
+import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.move.Loss;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
@@ -25,19 +25,25 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code clockwise recover}: accepts a loss that routers never accept by themselves. */
+/**
+ * {@code clockwise recover}: restores a replicated fleet in which some keys have no in-sync copy. This may lose data,
+ * so it requires an operator's confirmation.
+ */
 @Command(
         name = "recover",
         description = {
-            "Brings a replicated fleet back after it has lost too many nodes, or all have restarted.",
-            "It shows what is lost, and asks. Then each key keeps its best remaining copy, and all nodes are refilled. Every node must answer, even if it is empty.",
-            "Without a terminal and without --yes it only reports. If it was stopped, run it again."
+            "Recover a replicated fleet that has lost too many nodes.",
+            "Use this if some keys have no in-sync copy, for example after all nodes have restarted."
+                    + " Shows the data loss and asks for confirmation, then keeps the best remaining copy of each"
+                    + " key and resyncs all nodes. Every node must be reachable, even if it is empty.",
+            "Without a terminal or --yes, only the report is shown. If the command is interrupted, run it again."
         },
         footer = {
             "  clockwise recover -t topology.yaml",
             "  clockwise recover -t zk://zk-1/cache --yes --json",
             "",
-            "Exit code 0 means that all nodes are in sync; 1 that the recovery was not accepted; 2 that it is not possible or has failed. See docs/replication.md."
+            "Exit codes: 0 if all nodes are in sync; 1 if the recovery was not confirmed; 2 if it is"
+                    + " impossible or failed. See docs/replication.md."
         })
 public final class RecoverCommand implements Callable<Integer> {
 
@@ -50,17 +56,17 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = {"-t", "--topology"},
             paramLabel = "STORE",
-            description =
-                    "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Default: that of a local clockwise up.")
-    private TopologyName store = TopologyName.UNSET;
+            description = "The topology store that the routers follow: a file, zk://HOSTS/PATH or"
+                    + " etcd://HOSTS/KEY (default: the topology of a local clockwise up).")
+    private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
-    private NodeTrustOption trust = new NodeTrustOption();
+    private NodeTlsOptions trust = new NodeTlsOptions();
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
 
-    @Option(names = "--json", description = "One JSON document, at the end.")
+    @Option(names = "--json", description = "Print one JSON document when the recovery finishes.")
     private boolean json;
 
     public RecoverCommand(Terminal terminal) {
@@ -71,72 +77,74 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         store = store.orLocal(terminal);
-        MoveOptions options = MoveOptions.of(Publisher.command(spec)).withNodes(trust::addTo);
+        MoveOptions options =
+                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodes(trust::applyTo);
         try (TopologySource source =
-                Phase.of(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
-            Revision present = source.current();
-            SyncState.requireFit(present);
-            Loss loss = Phase.of(terminal, "asking the nodes", () -> survey(source, options));
-            show(() -> text.loss(store, present, loss));
+                BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
+            Revision current = source.current();
+            ReplicationStatus.requireConsistent(current);
+            RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
+            printText(() -> text.printLoss(store, current, loss));
             if (loss.isNothingToDo()) {
                 printJson("in-sync", loss, null);
-                return Exit.FINE;
+                return ExitCodes.OK;
             }
-            // With --json nobody has seen the loss yet.
-            boolean asks = terminal.typed() && !json;
+            // Do not prompt with --json, because the loss report has not been shown.
+            boolean interactive = terminal.stdinIsTty() && !json;
             if (!yes
-                    && !(asks
-                            && terminal.confirms(
+                    && !(interactive
+                            && terminal.confirm(
                                     loss.affected() > 0
                                             ? "Accept this loss, and recover now?"
-                                            : "Refill these nodes now?"))) {
+                                            : "Resync these nodes now?"))) {
                 printJson("declined", loss, null);
-                terminal.warn("not recovered" + (asks ? "" : ": add --yes to accept this") + "; nothing was changed");
-                return Exit.FOUND;
+                terminal.warn(
+                        "not recovered" + (interactive ? "" : ": add --yes to confirm") + "; nothing was changed");
+                return ExitCodes.PROBLEM_FOUND;
             }
-            store.files().forEach(Publisher::requireWritable);
+            store.files().forEach(TopologyPublisher::requireWritable);
             return recover(source, options, loss);
         }
     }
 
-    private static Loss survey(TopologySource source, MoveOptions options) {
+    private static RecoveryLoss assessLoss(TopologySource source, MoveOptions options) {
         try (Mover mover = Mover.open(source, options)) {
-            return mover.surveyLoss();
+            return mover.assessLoss();
         } catch (IllegalStateException e) {
-            throw new Fault(e.getMessage() + "; nothing was changed", e);
+            throw new CliException(e.getMessage() + "; nothing was changed", e);
         }
     }
 
-    @SuppressWarnings("try") // the signal is only to be caught meanwhile
-    private int recover(TopologySource source, MoveOptions options, Loss loss) {
-        MoveProgress progress = MoveProgress.ofRefill(terminal);
+    @SuppressWarnings("try") // the signal handler only needs to stay open
+    private int recover(TopologySource source, MoveOptions options, RecoveryLoss loss) {
+        MoveProgress progress = MoveProgress.forReplicated(terminal);
         try (Mover mover = Mover.open(source, options.withProgress(progress));
-                EndSignal signal = new EndSignal(mover::stop)) {
-            Outcome outcome;
+                ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
+            MoveOutcome outcome;
             try (progress) {
                 outcome = mover.recover(loss);
             }
-            boolean recovered = outcome.end() == Outcome.End.MOVED;
+            boolean recovered = outcome.status() == MoveOutcome.Status.MOVED;
             printJson(recovered ? "recovered" : "failed", loss, outcome);
             if (recovered) {
-                show(() -> text.outcome(outcome));
+                printText(() -> text.printOutcome(outcome));
             } else {
-                terminal.report("clockwise recover: " + outcome.problem());
+                terminal.printErr("clockwise recover: " + outcome.problem());
             }
-            return recovered ? Exit.FINE : Exit.FAULT;
+            return recovered ? ExitCodes.OK : ExitCodes.ERROR;
         }
     }
 
-    private void show(Runnable printing) {
+    private void printText(Runnable printing) {
         if (!json) {
-            terminal.printEvenUnread(printing);
+            terminal.printIgnoringBrokenPipe(printing);
         }
     }
 
-    private void printJson(String end, Loss loss, @Nullable Outcome outcome) {
+    private void printJson(String status, RecoveryLoss loss, @Nullable MoveOutcome outcome) {
         if (json) {
-            terminal.printEvenUnread(
-                    () -> Json.write(terminal.out(), out -> RecoverJson.write(store, end, loss, outcome, out)));
+            terminal.printIgnoringBrokenPipe(
+                    () -> Json.write(terminal.out(), out -> RecoverJson.write(store, status, loss, outcome, out)));
         }
     }
 }

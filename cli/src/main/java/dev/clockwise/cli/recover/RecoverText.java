@@ -1,17 +1,17 @@
 package dev.clockwise.cli.recover;
 
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.move.Loss;
-import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.mover.move.MoveOutcome;
+import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 
-/** Informs people what a recovery loses, and how it has ended. */
+/** Prints the expected data loss and the outcome of a recovery as text. */
 final class RecoverText {
 
     private final Terminal terminal;
@@ -20,63 +20,68 @@ final class RecoverText {
         this.terminal = terminal;
     }
 
-    void loss(TopologyName store, Revision present, Loss loss) {
-        terminal.line(Styled.bold(store.toString()), " (version " + present.version() + ")");
-        terminal.line();
+    void printLoss(TopologyLocation store, Revision current, RecoveryLoss loss) {
+        terminal.println(Styled.bold(store.toString()), " (version " + current.version() + ")");
+        terminal.println();
         if (loss.isNothingToDo()) {
-            terminal.line(Styled.bold("Nothing to recover. "), SyncState.summary(present));
+            terminal.println(Styled.bold("Nothing to recover. "), ReplicationStatus.summary(current));
             return;
         }
-        Table table = new Table("NODE", "WHAT IT HAS");
-        loss.members().forEach(member -> table.row(member.id(), data(member, present)));
+        TextTable table = new TextTable("NODE", "WHAT IT HAS");
+        loss.members().forEach(member -> table.addRow(member.id(), describeData(member, current)));
         table.print(terminal);
-        terminal.line();
+        terminal.println();
         if (loss.affected() == 0) {
-            terminal.line(
+            terminal.println(
                     Styled.bold("No loss was found"),
-                    " in a sample of keys: each has an in-sync copy. Running routers refill such nodes themselves.");
+                    " in a sample of keys: each has an in-sync copy. Running routers resync these nodes"
+                            + " automatically.");
         } else {
-            terminal.line(
-                    Styled.boldWarning(Wording.percent(loss.affected()) + " of the keys have no in-sync copy"),
+            terminal.println(
+                    Styled.boldWarning(Formatting.percent(loss.affected()) + " of the keys have no in-sync copy"),
                     " (counted on a sample):");
-            share(loss.gone(), "are gone: all their nodes are empty");
-            share(loss.outdated(), "go back to what a node had when it fell out of sync");
-            share(
+            printShare(loss.gone(), "are lost: all their nodes are empty");
+            printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");
+            printShare(
                     loss.restarted(),
-                    "go back to the disk of their first node that has one, even if another disk is newer");
+                    "revert to the data on disk of their first node that has any, even if another node's"
+                            + " disk is newer");
             if (loss.restarted() > 0) {
-                terminal.line("If one node's disk is older than the others, start that node empty first.");
+                terminal.println(
+                        "If one node's data on disk is older than the others', restart that node empty first.");
             }
         }
         if (loss.gone() > 0) {
-            terminal.line("If an empty node has a snapshot or an append-only file, start it from that first.");
+            terminal.println(
+                    "If an empty node has a snapshot or an append-only file, restart it from that file first.");
         }
-        if (present.next().isPresent()) {
-            terminal.line("A recovery ends the move that is under way.");
+        if (current.next().isPresent()) {
+            terminal.println("Recovery cancels the move in progress.");
         }
-        terminal.line();
+        terminal.println();
     }
 
-    private static String data(Member member, Revision present) {
+    private static String describeData(Member member, Revision current) {
         if (member.missing() == Member.Missing.ALL) {
             return "nothing: it came back empty";
         }
-        return member.since() > present.version()
-                ? "what it loaded from disk at its restart"
+        return member.since() > current.version()
+                ? "data loaded from disk at restart"
                 : "data from before version " + member.since();
     }
 
-    private void share(double share, String fate) {
+    private void printShare(double share, String consequence) {
         if (share > 0) {
-            terminal.line("  " + Wording.percent(share) + " " + fate);
+            terminal.println("  " + Formatting.percent(share) + " " + consequence);
         }
     }
 
-    void outcome(Outcome outcome) {
-        terminal.line(
+    void printOutcome(MoveOutcome outcome) {
+        terminal.println(
                 Styled.bold("Recovered."),
-                " Copied " + Wording.plural(outcome.keys(), "key") + " (" + Wording.bytes(outcome.bytes())
-                        + "). The topology has version " + outcome.revision().version() + " now.");
-        terminal.line(SyncState.summary(outcome.revision()));
+                " Copied " + Formatting.plural(outcome.keys(), "key") + " (" + Formatting.bytes(outcome.bytes())
+                        + "). The topology is now at version "
+                        + outcome.revision().version() + ".");
+        terminal.println(ReplicationStatus.summary(outcome.revision()));
     }
 }

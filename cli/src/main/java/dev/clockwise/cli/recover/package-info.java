@@ -1,6 +1,6 @@
 /**
- * The verb {@code recover}. {@code RecoverCommand} finds the loss, asks, and recovers. {@code RecoverText} and
- * {@code RecoverJson} render that. The module {@code mover} does the work.
+ * The {@code recover} subcommand. {@code RecoverCommand} assesses the data loss, asks for confirmation and runs the
+ * recovery, which the {@code mover} module implements. {@code RecoverText} and {@code RecoverJson} render the results.
  */
 @NullMarked
 package dev.clockwise.cli.recover;

@@ -5,8 +5,8 @@ import static dev.clockwise.cli.load.JsonFields.object;
 import static dev.clockwise.cli.load.JsonFields.text;
 
 import dev.clockwise.cli.load.AdminOption;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.document.Value.Mapping;
@@ -21,19 +21,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise status}: the health and the nodes of running routers. */
+/** {@code clockwise status}: shows the health and nodes of running routers. */
 @Command(
         name = "status",
         description = {
-            "Shows the health of a running fleet, its nodes, and the next command to run.",
-            "Each router reports the share of the keys that it can read and write, and the cause of the rest."
+            "Show the health of a running fleet and what to do next.",
+            "Each router reports its nodes, the share of keys that it can read and write, and why any"
+                    + " other keys are unavailable."
         },
         footer = {
             "  clockwise status",
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit code 0 if all is healthy; 1 if a router reports a problem; 2 if a router could not be asked. See docs/health.md."
+            "Exit codes: 0 if healthy; 1 if a router reports a problem; 2 if a router could not be"
+                    + " queried. See docs/health.md."
         })
 public final class StatusCommand implements Callable<Integer> {
 
@@ -47,12 +49,12 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Print a report every two seconds, until Ctrl-C.")
     private boolean watch;
 
-    @Option(names = "--json", description = "Print JSON, one report a line.")
+    @Option(names = "--json", description = "Print JSON, one report per line.")
     private boolean json;
 
-    /** The answer of one router, parsed and as JSON, or the reason why there is none. */
+    /** One router's response, both parsed and as raw JSON, or the error if the request failed. */
     private record RouterStatus(
-            String admin,
+            String adminUrl,
             List<Mapping> clusters,
             String body,
             @Nullable String error) {
@@ -60,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
         int exitCode() {
             boolean healthy =
                     clusters.stream().allMatch(cluster -> stateOf(cluster).equals("healthy"));
-            return error != null ? Exit.FAULT : healthy ? Exit.FINE : Exit.FOUND;
+            return error != null ? ExitCodes.ERROR : healthy ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
     }
 
@@ -70,21 +72,21 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        // A watched router that stops must be reported, not dropped.
+        // Resolve the URLs once, so that --watch reports a stopped router instead of dropping it.
         List<String> urls = admins.urls();
         while (true) {
-            List<RouterStatus> routers = urls.stream().map(this::ask).toList();
+            List<RouterStatus> routers = urls.stream().map(this::fetchStatus).toList();
             int exitCode =
                     routers.stream().mapToInt(RouterStatus::exitCode).max().orElseThrow();
             Runnable print = json
                     ? () -> Json.write(terminal.out(), out -> write(routers, exitCode, out))
                     : () -> printText(routers);
             if (!watch) {
-                terminal.printEvenUnread(print);
+                terminal.printIgnoringBrokenPipe(print);
                 return exitCode;
             }
             if (!json) {
-                terminal.line(Styled.dim("--- " + Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+                terminal.println(Styled.dim("--- " + Instant.now().truncatedTo(ChronoUnit.SECONDS)));
             }
             print.run();
             terminal.out().flush();
@@ -92,15 +94,15 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private RouterStatus ask(String admin) {
+    private RouterStatus fetchStatus(String adminUrl) {
         try {
             return admins.get(
-                    admin,
+                    adminUrl,
                     "/status",
-                    (answer, body) -> new RouterStatus(admin, items(answer, "clusters"), body.strip(), null));
-        } catch (Fault e) {
-            terminal.report("clockwise status: " + e.getMessage());
-            return new RouterStatus(admin, List.of(), "null", String.valueOf(e.getMessage()));
+                    (response, body) -> new RouterStatus(adminUrl, items(response, "clusters"), body.strip(), null));
+        } catch (CliException e) {
+            terminal.printErr("clockwise status: " + e.getMessage());
+            return new RouterStatus(adminUrl, List.of(), "null", String.valueOf(e.getMessage()));
         }
     }
 
@@ -108,22 +110,22 @@ public final class StatusCommand implements Callable<Integer> {
         return text(object(cluster, "health"), "state");
     }
 
-    /** Prints the worst cluster first. */
+    /** Prints the least healthy fleets first. */
     private void printText(List<RouterStatus> routers) {
         StatusText text = new StatusText(terminal);
         for (String state : List.of("unavailable", "degraded", "healthy")) {
             routers.forEach(router -> router.clusters().stream()
                     .filter(cluster -> stateOf(cluster).equals(state))
-                    .forEach(cluster -> text.print(router.admin(), cluster)));
+                    .forEach(cluster -> text.print(router.adminUrl(), cluster)));
         }
     }
 
     private static void write(List<RouterStatus> routers, int exitCode, Json out) {
-        out.flag("healthy", exitCode == Exit.FINE)
+        out.flag("healthy", exitCode == ExitCodes.OK)
                 .objects(
                         "routers",
                         routers,
-                        router -> out.text("admin", router.admin())
+                        router -> out.text("admin", router.adminUrl())
                                 .text("error", router.error())
                                 .raw("status", router.body()));
     }

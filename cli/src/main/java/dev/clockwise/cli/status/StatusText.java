@@ -7,14 +7,14 @@ import static dev.clockwise.cli.load.JsonFields.object;
 import static dev.clockwise.cli.load.JsonFields.text;
 
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.topology.document.Value.Mapping;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints the clusters of {@code /status} for people. */
+/** Renders the response of the {@code /status} admin endpoint as text. */
 final class StatusText {
 
     private static final String NONE = "-";
@@ -27,44 +27,45 @@ final class StatusText {
         this.terminal = terminal;
     }
 
-    void print(String admin, Mapping cluster) {
+    void print(String adminUrl, Mapping cluster) {
         if (hasPrinted) {
-            terminal.line();
+            terminal.println();
         }
         hasPrinted = true;
         Mapping health = object(cluster, "health");
         List<Mapping> headlines = items(cluster, "headlines");
         String title = text(health, "state").toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
-        terminal.line(items(health, "problems").isEmpty() ? Styled.bold(title) : Styled.boldWarning(title));
-        terminal.line(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
-                + text(cluster, "version") + ") at " + admin + ": " + percent(health, "readableShare") + " readable, "
+        terminal.println(items(health, "problems").isEmpty() ? Styled.bold(title) : Styled.boldWarning(title));
+        terminal.println(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
+                + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
+                + " readable, "
                 + percent(health, "writableShare") + " writable (" + text(health, "method") + ")");
-        terminal.line();
+        terminal.println();
         printNodes(items(cluster, "nodes"));
         printProblems(items(health, "problems"));
-        terminal.line();
+        terminal.println();
         List<String> routers = items(cluster, "routers").stream()
                 .map(StatusText::describeRouter)
                 .toList();
-        terminal.line(
+        terminal.println(
                 "routers: " + (routers.isEmpty() ? "unknown, because no node lists them" : String.join(", ", routers)));
         if (!isNull(cluster, "move")) {
-            terminal.line(
+            terminal.println(
                     "move: step " + text(object(cluster, "move"), "step") + ", " + progress(object(cluster, "move"))
                             + (text(cluster, "backend").equals("cluster") ? " slots" : " keys"));
         }
         items(cluster, "refills")
                 .forEach(refill ->
-                        terminal.line("refill of " + text(refill, "node") + ": " + progress(refill) + " keys"));
+                        terminal.println("resync of " + text(refill, "node") + ": " + progress(refill) + " keys"));
         headlines.stream()
                 .filter(headline -> !text(headline, "level").equals("well"))
                 .forEach(this::printRemedy);
     }
 
     private void printNodes(List<Mapping> nodes) {
-        Table table = new Table("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
+        TextTable table = new TextTable("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
         for (Mapping node : nodes) {
-            table.row(
+            table.addRow(
                     text(node, "id"),
                     text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
                     textOrNone(node, "zone"),
@@ -78,29 +79,29 @@ final class StatusText {
 
     private void printProblems(List<Mapping> problems) {
         if (!problems.isEmpty()) {
-            terminal.line();
-            Table table = new Table("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
+            terminal.println();
+            TextTable table = new TextTable("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
             problems.stream()
                     .limit(MAX_PROBLEMS)
-                    .forEach(problem -> table.row(
+                    .forEach(problem -> table.addRow(
                             text(problem, "cause"),
                             textOrNone(problem, "node"),
                             percent(problem, "unreadableShare"),
                             percent(problem, "unwritableShare"),
                             text(problem, "detail")));
-            table.note(problems.size() > MAX_PROBLEMS ? "--json lists all " + problems.size() + " problems" : "")
+            table.addNote(problems.size() > MAX_PROBLEMS ? "--json lists all " + problems.size() + " problems" : "")
                     .print(terminal);
         }
     }
 
     private void printRemedy(Mapping headline) {
-        terminal.line();
-        terminal.line(Styled.bold(text(headline, "title")), " " + text(headline, "text"));
+        terminal.println();
+        terminal.println(Styled.bold(text(headline, "title")), " " + text(headline, "text"));
         if (!text(headline, "command").isEmpty()) {
-            terminal.line("next: " + text(headline, "command"));
+            terminal.println("next: " + text(headline, "command"));
             if (text(headline, "command").matches(".* -t \\S*://.*")) {
-                terminal.line(
-                        "      If the topology has a login or options, add them, or leave out -t on the router's machine.");
+                terminal.println("      Add any credentials or options to the topology URL, or run this on the"
+                        + " router's machine without -t.");
             }
         }
     }
@@ -114,20 +115,20 @@ final class StatusText {
         return count(work, "done") + (number(work, "total") > 0 ? " of about " + count(work, "total") : "");
     }
 
-    /** Never rounds a partial outage to 0 or 100 %. */
+    /** Formats a share, never rounding a partial outage to 0 or 100 %. */
     private static String percent(Mapping fields, String name) {
         double share = number(fields, name);
         return share > 0 && share < 0.001
                 ? "< 0.1 %"
-                : share < 1 && share > 0.999 ? "> 99.9 %" : Wording.percent(share);
+                : share < 1 && share > 0.999 ? "> 99.9 %" : Formatting.percent(share);
     }
 
     private static String count(Mapping fields, String name) {
-        return Wording.count((long) number(fields, name));
+        return Formatting.count((long) number(fields, name));
     }
 
     private static String bytes(Mapping fields, String name) {
-        return isNull(fields, name) ? NONE : Wording.bytes((long) number(fields, name));
+        return isNull(fields, name) ? NONE : Formatting.bytes((long) number(fields, name));
     }
 
     private static String textOrNone(Mapping fields, String name) {

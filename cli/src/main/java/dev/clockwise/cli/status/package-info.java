@@ -1,4 +1,7 @@
-/** {@code clockwise status}: {@code StatusCommand} asks routers for {@code /status}, and {@code StatusText} prints it. */
+/**
+ * The {@code status} subcommand. {@code StatusCommand} queries each router's {@code /status} endpoint, and
+ * {@code StatusText} renders the responses.
+ */
 @NullMarked
 package dev.clockwise.cli.status;
 

@@ -7,67 +7,67 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Standard output as bytes, in large blocks: keys pass through unharmed, whatever the locale. A reader that went away
- * ({@code clockwise owner … | head}) ends the command quietly. Not thread-safe.
+ * Buffered binary standard output, so that keys are written unchanged in any locale. A closed pipe, as in
+ * {@code clockwise owner … | head}, ends the command silently. Not thread-safe.
  */
 public final class Output extends OutputStream {
 
-    /** Thrown where the reader of standard output went away; the command stops and says nothing. */
-    public static final class ReaderGone extends RuntimeException {
+    /** Thrown if the reader of standard output has closed the pipe. The command exits without a message. */
+    public static final class BrokenPipeException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     private final OutputStream target;
-    private static final int BLOCK = 1 << 18;
+    private static final int BUFFER_BYTES = 1 << 18;
 
-    private final byte[] block = new byte[BLOCK];
-    private int filled;
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private int position;
 
     public Output(OutputStream target) {
         this.target = target;
     }
 
-    /** The process's standard output. */
+    /** Returns an instance that writes to the process's standard output. */
     public static Output standard() {
         return new Output(new FileOutputStream(FileDescriptor.out));
     }
 
     @Override
     public void write(int b) {
-        if (filled == block.length) {
+        if (position == buffer.length) {
             flush();
         }
-        block[filled++] = (byte) b;
+        buffer[position++] = (byte) b;
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
         int from = offset;
-        for (int left = length; left > 0; ) {
-            if (filled == block.length) {
+        for (int remaining = length; remaining > 0; ) {
+            if (position == buffer.length) {
                 flush();
             }
-            int part = Math.min(left, block.length - filled);
-            System.arraycopy(bytes, from, block, filled, part);
-            filled += part;
-            from += part;
-            left -= part;
+            int chunk = Math.min(remaining, buffer.length - position);
+            System.arraycopy(bytes, from, buffer, position, chunk);
+            position += chunk;
+            from += chunk;
+            remaining -= chunk;
         }
     }
 
-    /** Writes a range of bytes and what follows it. */
-    public void write(byte[] bytes, int offset, int length, byte[] tail) {
-        if (block.length - filled < length + tail.length) {
+    /** Writes a byte range followed by a suffix. */
+    public void write(byte[] bytes, int offset, int length, byte[] suffix) {
+        if (buffer.length - position < length + suffix.length) {
             write(bytes, offset, length);
-            write(tail, 0, tail.length);
+            write(suffix, 0, suffix.length);
             return;
         }
-        System.arraycopy(bytes, offset, block, filled, length);
-        System.arraycopy(tail, 0, block, filled + length, tail.length);
-        filled += length + tail.length;
+        System.arraycopy(bytes, offset, buffer, position, length);
+        System.arraycopy(suffix, 0, buffer, position + length, suffix.length);
+        position += length + suffix.length;
     }
 
-    /** Writes text as UTF-8, without escaping. Lines for people go through {@link Terminal#line}. */
+    /** Writes text as UTF-8, without escaping. Use {@link Terminal#println} for human-readable output. */
     public void print(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         write(bytes, 0, bytes.length);
@@ -76,16 +76,16 @@ public final class Output extends OutputStream {
     @Override
     public void flush() {
         try {
-            target.write(block, 0, filled);
+            target.write(buffer, 0, position);
             target.flush();
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
             if (reason.contains("Broken pipe") || reason.contains("pipe is being closed")) {
-                throw (ReaderGone) new ReaderGone().initCause(e);
+                throw (BrokenPipeException) new BrokenPipeException().initCause(e);
             }
-            throw new Fault("could not write to standard output (" + reason + "): what was printed is incomplete", e);
+            throw new CliException("could not write to standard output (" + reason + "): the output is incomplete", e);
         } finally {
-            filled = 0;
+            position = 0;
         }
     }
 }

@@ -5,11 +5,11 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
-/** A verb that prints its result as text or, with {@code --json}, as one JSON document. */
+/** Base class for subcommands that print their result as text or, with {@code --json}, as one JSON document. */
 public abstract class ReportCommand implements Callable<Integer> {
     protected final Terminal terminal;
 
-    @Option(names = "--json", description = "One JSON document.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     protected boolean json;
 
     protected ReportCommand(Terminal terminal) {
@@ -26,9 +26,9 @@ public abstract class ReportCommand implements Callable<Integer> {
     }
 
     /** Prints text unless JSON was requested. A closed pipe does not stop the command. */
-    protected void show(Runnable text) {
+    protected void printUnlessJson(Runnable text) {
         if (!json) {
-            terminal.printEvenUnread(text);
+            terminal.printIgnoringBrokenPipe(text);
         }
     }
 }

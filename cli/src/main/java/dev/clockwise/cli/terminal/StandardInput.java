@@ -4,36 +4,36 @@ import java.io.FilterInputStream;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Standard input, which can stand for one file only. Not thread-safe. */
+/** Standard input, guarded so that only one command-line argument can consume it. Not thread-safe. */
 public final class StandardInput extends FilterInputStream {
 
-    /** The argument that stands for it. */
+    /** The argument that selects standard input. */
     public static final String ARGUMENT = "-";
 
-    /** What messages call it. */
+    /** The name used in messages. */
     public static final String NAME = "standard input";
 
-    private @Nullable String taken;
+    private @Nullable String claimedFor;
 
     public StandardInput(InputStream in) {
         super(in);
     }
 
     /**
-     * The stream, for the one reader that may have it.
+     * Returns the stream, or fails if it has already been claimed.
      *
-     * @param what its content, such as "the keys"
+     * @param purpose what will be read, such as "the keys"; used in the error message
      */
-    public InputStream take(String what) {
-        if (taken != null) {
-            throw new Fault(NAME + " can be read only once (was named for " + taken + " and for " + what
-                    + "): name a file for one of them");
+    public InputStream claim(String purpose) {
+        if (claimedFor != null) {
+            throw new CliException(NAME + " cannot be used for both " + claimedFor + " and " + purpose
+                    + ": specify a file for one of them");
         }
-        taken = what;
+        claimedFor = purpose;
         return this;
     }
 
-    /** It belongs to the process, and stays open. */
+    /** Does nothing, because standard input must stay open. */
     @Override
     public void close() {}
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.terminal;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -14,32 +14,35 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command talks to: standard input, output and error, and what is known of the screen. Not thread-safe.
+ * The standard streams and terminal properties available to a command. Not thread-safe.
  *
  * @param in standard input
  * @param out standard output
  * @param error standard error, for warnings and progress
- * @param typed whether a person types standard input
- * @param screen whether a person reads standard output
- * @param errorScreen whether a person reads standard error
- * @param columns the width of the screen
- * @param clock nanoseconds that pass, from any start, as {@code System.nanoTime}
- * @param delay what runs a task after a time
+ * @param stdinIsTty whether standard input is a terminal
+ * @param stdoutIsTty whether standard output is a terminal
+ * @param stderrIsTty whether standard error is a terminal
+ * @param columns the terminal width
+ * @param clock a monotonic clock in nanoseconds
+ * @param scheduler schedules delayed progress output
  */
 public record Terminal(
         StandardInput in,
         Output out,
         PrintStream error,
-        boolean typed,
-        boolean screen,
-        boolean errorScreen,
+        boolean stdinIsTty,
+        boolean stdoutIsTty,
+        boolean stderrIsTty,
         int columns,
         LongSupplier clock,
-        Delay delay) {
+        DelayScheduler scheduler) {
 
     private static final int DEFAULT_COLUMNS = 100;
 
-    /** The terminal of this process. The launcher reports its width, and which of the streams 0 to 2 are terminals. */
+    /**
+     * Returns this process's terminal. The launcher script passes the width in {@code COLUMNS} and lists the file
+     * descriptors that are terminals in {@code CLOCKWISE_TTY}.
+     */
     public static Terminal standard() {
         Map<String, String> environment = System.getenv();
         String terminals = Objects.requireNonNullElseGet(environment.get("CLOCKWISE_TTY"), Terminal::guessTerminals);
@@ -51,12 +54,15 @@ public record Terminal(
                 terminals.contains("0"),
                 terminals.contains("1") && !dumb,
                 terminals.contains("2") && !dumb,
-                columns(environment.get("COLUMNS")),
+                parseColumns(environment.get("COLUMNS")),
                 System::nanoTime,
-                Delay::bySystem);
+                DelayScheduler::scheduleWithTimer);
     }
 
-    /** Without the launcher. Typed input must be noticed even then, or a password would show on the screen. */
+    /**
+     * Detects terminals when running without the launcher script. Interactive input must still be detected, or a typed
+     * password would be echoed.
+     */
     private static String guessTerminals() {
         if (console() != null) {
             return "01";
@@ -68,64 +74,69 @@ public record Terminal(
         }
     }
 
-    /** The console if both standard input and standard output are a terminal; else null. */
+    /** Returns the console if both standard input and standard output are terminals, or null otherwise. */
     public static @Nullable Console console() {
-        System.setProperty("jdk.console", "java.base"); // the default of Java 22 to 24 takes any stream for a console
+        System.setProperty(
+                "jdk.console", "java.base"); // by default, Java 22 to 24 return a console even for redirected streams
         return System.console();
     }
 
-    private static int columns(@Nullable String text) {
-        boolean number = text != null && text.matches("[1-9][0-9]{1,3}");
-        return number ? Math.max(40, Integer.parseInt(text)) : DEFAULT_COLUMNS;
+    private static int parseColumns(@Nullable String text) {
+        boolean isValid = text != null && text.matches("[1-9][0-9]{1,3}");
+        return isValid ? Math.max(40, Integer.parseInt(text)) : DEFAULT_COLUMNS;
     }
 
     /**
-     * Prints a line for people on standard output. Each part is text or {@link Styled}. Control characters are escaped
-     * here, so no id or key can steer the terminal.
+     * Prints a line to standard output. Each part is plain text or {@link Styled}. Control characters are escaped, so
+     * ids and keys cannot inject terminal escape sequences.
      */
-    public void line(Object... parts) {
+    public void println(Object... parts) {
         for (Object part : parts) {
-            out.print(shown(part, screen));
+            out.print(render(part, stdoutIsTty));
         }
         out.write('\n');
     }
 
-    /** Prints an escaped line on standard error. */
-    public void report(String text) {
-        error.println(shown(text, errorScreen));
+    /** Prints a line to standard error, escaping control characters. */
+    public void printErr(String text) {
+        error.println(render(text, stderrIsTty));
     }
 
-    /** Prints an escaped line on standard error, in the colour of warnings. */
+    /** Prints a highlighted warning to standard error, escaping control characters. */
     public void warn(String text) {
-        error.println(shown(Styled.warning(text), errorScreen));
+        error.println(render(Styled.warning(text), stderrIsTty));
     }
 
-    /** Prints, and goes on if the reader has left. This is for verbs whose exit code must still be right. */
-    public void printEvenUnread(Runnable printing) {
+    /**
+     * Prints and flushes output, ignoring a closed pipe so that the command can finish and return the correct exit
+     * code.
+     */
+    public void printIgnoringBrokenPipe(Runnable printing) {
         try {
             printing.run();
             out.flush();
-        } catch (Output.ReaderGone ignored) {
+        } catch (Output.BrokenPipeException ignored) {
             // The exit code reports the result.
         }
     }
 
-    /** Asks a person, and returns whether the answer was yes. */
-    public boolean confirms(String question) {
-        report(question + " Type yes or no.");
+    /** Prompts the user and returns whether the answer was yes. */
+    public boolean confirm(String question) {
+        printErr(question + " Type yes or no.");
         try {
             String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
             return answer != null && answer.strip().matches("(?i)y|yes");
         } catch (IOException e) {
-            throw new Fault("could not read the answer (" + e.getMessage() + "): use --yes; nothing was changed", e);
+            throw new CliException(
+                    "could not read the answer (" + e.getMessage() + "): use --yes; nothing was changed", e);
         }
     }
 
-    private static String shown(Object part, boolean onScreen) {
-        String text = Wording.plain(part.toString());
-        boolean coloured = onScreen
+    private static String render(Object part, boolean isTty) {
+        String text = Formatting.escape(part.toString());
+        boolean useColor = isTty
                 && !text.isEmpty()
                 && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
-        return coloured && part instanceof Styled styled ? styled.code() + text + "\u001b[0m" : text;
+        return useColor && part instanceof Styled styled ? styled.code() + text + "\u001b[0m" : text;
     }
 }

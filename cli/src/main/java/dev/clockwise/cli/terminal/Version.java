@@ -3,7 +3,7 @@ package dev.clockwise.cli.terminal;
 /** The version of this program. */
 public final class Version {
 
-    /** What {@code --version} prints. */
+    /** The version number printed by {@code --version}. */
     public static final String NUMBER = "1.1.0";
 
     private Version() {}

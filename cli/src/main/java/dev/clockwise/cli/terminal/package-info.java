@@ -1,8 +1,8 @@
 /**
- * How verbs talk to the user. {@code Terminal} holds the three streams. Print lines for people with its methods {@code
- * line}, {@code tell} and {@code warn}: they escape control characters. {@code Output} takes raw bytes for programs.
- * {@code Table}, {@code Panels}, {@code Bars} and {@code Styled} lay text out. {@code Phase} and {@code Progress} show
- * that work goes on. A verb returns an {@code Exit} code, or throws a {@code Fault} with one line for the user.
+ * Terminal input and output. Print human-readable lines with the {@code println}, {@code printErr} and {@code warn}
+ * methods of {@code Terminal}, which escape control characters, and raw bytes with {@code Output}. {@code TextTable},
+ * {@code PanelTable}, {@code Bars} and {@code Styled} format text. {@code BusyIndicator} and {@code ByteProgress} show
+ * progress. A subcommand returns one of the {@code ExitCodes} or throws a {@code CliException}.
  */
 @NullMarked
 package dev.clockwise.cli.terminal;

@@ -1,18 +1,20 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.plan.Publisher;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise topology apply}. */
+/** {@code clockwise topology apply}: publishes a topology document as a new version. */
 @Command(
         name = "apply",
         description = {
-            "Publishes a document as the next version, or as the first of an empty store.",
-            "The document must have the next version, so that it undoes no change that you have not seen. Both show --save and plan --save write it so. For any other document use --over. Keys stay on their old nodes. To move them too, use `clockwise move`."
+            "Publish a topology document as the next version.",
+            "Unless the store is empty, the document must have the next version number, so that it"
+                    + " cannot undo a change you have not seen. Both show --save and plan --save set that number;"
+                    + " for other documents, use --over. Keys are not migrated; use clockwise move for that."
         },
         footer = {
             "  clockwise topology apply -t zk://zk-1/cache next.yaml",
@@ -21,17 +23,17 @@ import picocli.CommandLine.Parameters;
 final class ApplyCommand extends ChangeCommand {
 
     @Parameters(paramLabel = "FILE", description = "The topology document.")
-    private TopologyName document = TopologyName.UNSET;
+    private TopologyLocation document = TopologyLocation.UNSET;
 
     ApplyCommand(Terminal terminal) {
         super(terminal);
     }
 
     @Override
-    NamedTopology wanted(Versions versions) {
-        NamedTopology read = NamedTopology.read(document);
-        Publisher.requireNoMoveIn(read);
-        return read;
+    NamedTopology target(StoredVersions versions) {
+        NamedTopology draft = NamedTopology.read(document);
+        TopologyPublisher.requireNoMoveIn(draft);
+        return draft;
     }
 
     @Override
@@ -40,7 +42,7 @@ final class ApplyCommand extends ChangeCommand {
     }
 
     @Override
-    boolean consents() {
+    boolean confirm() {
         return true;
     }
 }

@@ -2,12 +2,12 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.plan.Addresses;
+import dev.clockwise.cli.plan.AddressValidator;
 import dev.clockwise.cli.plan.AskOption;
-import dev.clockwise.cli.plan.Plan;
-import dev.clockwise.cli.plan.Publisher;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.plan.ChangePlan;
+import dev.clockwise.cli.plan.TopologyPublisher;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.TopologySource;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A verb that plans a change, shows the plan, and then publishes a new version. */
+/** Base class for subcommands that show the plan for a change and then publish a new topology version. */
 abstract class ChangeCommand extends StoreCommand {
 
     @Spec
@@ -32,141 +32,151 @@ abstract class ChangeCommand extends StoreCommand {
     @Option(
             names = "--over",
             paramLabel = "VERSION",
-            description = "The version that you have seen and want to replace. Any other is left alone.")
-    private @Nullable Long over;
+            description = "The version to replace. Fails if the store is at a different version.")
+    private @Nullable Long expectedVersion;
 
     @Option(
             names = "--force",
-            description =
-                    "Go on even if keys move between nodes that did not change, an address is missing or wrong, a move is under way, or the content of the store is corrupt.")
+            description = "Continue even if keys move between unchanged nodes, an address is missing or"
+                    + " invalid, a move is in progress, or the stored document is corrupt.")
     private boolean force;
 
     @Mixin
-    private AskOption ask = new AskOption();
+    private AskOption askOption = new AskOption();
 
     ChangeCommand(Terminal terminal) {
         super(terminal);
     }
 
-    /** What the store shall hold. */
-    abstract NamedTopology wanted(Versions versions);
+    /** Returns the topology to publish. */
+    abstract NamedTopology target(StoredVersions versions);
 
-    /** Whether the version of the wanted topology must be the next one, unless {@code --over} is given. */
+    /** Returns whether the target must have the next version number, unless {@code --over} is given. */
     abstract boolean isDraft();
 
-    /** Asked when the plan has been shown. */
-    abstract boolean consents();
+    /** Returns whether to proceed. Called after the plan has been shown. */
+    abstract boolean confirm();
 
     @Override
-    int run(Versions versions) {
-        NamedTopology wanted = wanted(versions);
-        TopologyOptions.requireActive(wanted.topology());
-        Addresses.requireFitFor(store, wanted.topology());
-        ChangeReport report = versions.problem() != null && over == null
-                ? create(versions, wanted)
-                : replace(versions.source(), wanted);
+    int run(StoredVersions versions) {
+        NamedTopology target = target(versions);
+        TopologyOptions.requireActive(target.topology());
+        AddressValidator.requireSupportedBy(store, target.topology());
+        ChangeReport report = versions.loadError() != null && expectedVersion == null
+                ? create(versions, target)
+                : replace(versions.source(), target);
         try {
             print(report);
-        } catch (Fault e) {
-            report.notes().forEach(terminal::report); // the user must learn what has happened before the fault
+        } catch (CliException e) {
+            report.notes().forEach(terminal::printErr); // report what was published before the failure
             throw e;
         }
-        return report.version() == null ? Exit.FOUND : Exit.FINE;
+        return report.version() == null ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
-    private ChangeReport create(Versions versions, NamedTopology wanted) {
+    private ChangeReport create(StoredVersions versions, NamedTopology target) {
         Optional<Revision> recorded = versions.lastRecorded();
-        Revision draft = Revision.of(wanted.revision().version(), wanted.topology())
-                .withReplication(section(recorded, wanted.revision()));
-        Publisher.requireSameHolders(draft);
-        show(() -> {
-            terminal.line(
+        Revision draft = Revision.of(target.revision().version(), target.topology())
+                .withReplication(newestReplicationState(recorded, target.revision()));
+        TopologyPublisher.requireValidReplication(draft);
+        printUnlessJson(() -> {
+            terminal.println(
                     Styled.bold(store.toString()),
-                    " has no topology now. It is to get ",
-                    Styled.bold(wanted.name()),
+                    " has no topology. It will be initialized from ",
+                    Styled.bold(target.name()),
                     ":");
-            ShowReport.printTopology(wanted.topology(), terminal);
+            ShowReport.printTopology(target.topology(), terminal);
         });
-        // The routers still serve the last good version, so keys move from there.
-        Plan plan = recorded.map(last -> showPlan(last, wanted.name(), last.then(wanted.topology())))
+        // The routers are still serving the last valid version, so plan from that one.
+        ChangePlan plan = recorded.map(last -> showPlan(last, target.name(), last.then(target.topology())))
                 .orElse(null);
-        if (!(plan == null ? consents() : accepts(plan))) {
+        if (!(plan == null ? confirm() : reviewPlan(plan))) {
             return new ChangeReport(plan, null, List.of());
         }
-        Revision first = versions.create(draft, Publisher.command(spec), force);
-        return new ChangeReport(plan, first.version(), List.of(Publisher.applied(store, first)));
+        Revision first = versions.create(draft, TopologyPublisher.commandLineForHistory(spec), force);
+        return new ChangeReport(plan, first.version(), List.of(TopologyPublisher.appliedMessage(store, first)));
     }
 
-    /** A store without a topology gets the newest replication section that is known. An older one may be wrong. */
-    private static Optional<Replication> section(Optional<Revision> recorded, Revision wanted) {
-        return recorded.filter(last -> wanted.replication().isEmpty() || wanted.version() <= last.version())
+    /**
+     * Returns the newer replication section of the history and the target document. An older section could wrongly mark
+     * nodes as in sync.
+     */
+    private static Optional<Replication> newestReplicationState(Optional<Revision> recorded, Revision target) {
+        return recorded.filter(last -> target.replication().isEmpty() || target.version() <= last.version())
                 .map(last -> last.then(last.topology()))
-                .orElse(wanted)
+                .orElse(target)
                 .replication();
     }
 
-    /** A store that was restored from a backup may call nodes in sync that are not. */
-    private void requireNoNewerSection(Revision present, NamedTopology wanted) {
-        long newest = wanted.revision().replication().stream()
-                .flatMap(section -> section.members().stream())
+    /**
+     * Fails if the target has newer replication state than the store. A store restored from a backup could wrongly mark
+     * nodes as in sync.
+     */
+    private void requireStoreNotBehind(Revision current, NamedTopology target) {
+        long newest = target.revision().replication().stream()
+                .flatMap(replication -> replication.members().stream())
                 .mapToLong(Member::since)
                 .max()
                 .orElse(0);
-        if (newest > present.version()) {
-            throw new Fault(
-                    wanted.name() + " knows which nodes were in sync at version " + newest + ", and " + store
-                            + " is at version " + present.version()
-                            + ": if it was restored from a backup, delete its document, and apply the newest one; nothing was written");
+        if (newest > current.version()) {
+            throw new CliException(target.name() + " has replication state from version " + newest + ", but " + store
+                    + " is only at version " + current.version()
+                    + ": if the store was restored from a backup, delete its document and apply the newest"
+                    + " one; nothing was written");
         }
     }
 
-    private ChangeReport replace(TopologySource source, NamedTopology wanted) {
-        Revision present = source.current();
-        Publisher publisher = new Publisher(store, source);
-        Revision next = next(present, wanted.revision());
-        boolean needed = !next.equals(present);
-        if (over == null && isDraft()) {
-            publisher.requireNext(present, wanted.revision(), wanted.name());
-        } else if (needed && over != null && over != present.version()) {
-            throw publisher.conflict(over);
+    private ChangeReport replace(TopologySource source, NamedTopology target) {
+        Revision current = source.current();
+        TopologyPublisher publisher = new TopologyPublisher(store, source);
+        Revision next = nextRevision(current, target.revision());
+        boolean hasChanges = !next.equals(current);
+        if (expectedVersion == null && isDraft()) {
+            publisher.requireNextVersion(current, target.revision(), target.name());
+        } else if (hasChanges && expectedVersion != null && expectedVersion != current.version()) {
+            throw publisher.conflict(expectedVersion);
         }
-        Publisher.requirePlain(present, force);
-        requireNoNewerSection(present, wanted);
-        Publisher.requireSameHolders(next);
+        TopologyPublisher.requireNoActiveMove(current, force);
+        requireStoreNotBehind(current, target);
+        TopologyPublisher.requireValidReplication(next);
         if (isDraft() && !force) {
-            Addresses.requireAsBefore(present.topology(), wanted.topology());
+            AddressValidator.requireStillValid(current.topology(), target.topology());
         }
-        Plan plan = showPlan(present, wanted.name(), next);
-        if (needed && !accepts(plan)) {
+        ChangePlan plan = showPlan(current, target.name(), next);
+        if (hasChanges && !reviewPlan(plan)) {
             return new ChangeReport(plan, null, List.of());
         }
         List<String> notes = new ArrayList<>();
-        publisher.publish(present, next, Publisher.command(spec), notes::add);
-        if (isDraft() && wanted.revision().version() > next.version()) {
-            notes.add("note: to raise only the version to " + wanted.revision().version() + ", add --over "
-                    + present.version());
+        publisher.publish(current, next, TopologyPublisher.commandLineForHistory(spec), notes::add);
+        if (isDraft() && target.revision().version() > next.version()) {
+            notes.add("note: to raise only the version to " + target.revision().version() + ", add --over "
+                    + current.version());
         }
         return new ChangeReport(plan, next.version(), notes);
     }
 
-    /** With {@code --over}, a document keeps its higher version. So a restored store can overtake its routers. */
-    private Revision next(Revision present, Revision wanted) {
-        Revision next = Publisher.following(present, wanted.topology());
-        if (over == null || !isDraft() || wanted.version() <= next.version()) {
+    /**
+     * Returns the revision to publish. With {@code --over}, the document keeps a higher version number, so that a
+     * restored store can get ahead of the version its routers have seen.
+     */
+    private Revision nextRevision(Revision current, Revision target) {
+        Revision next = TopologyPublisher.nextRevision(current, target.topology());
+        if (expectedVersion == null || !isDraft() || target.version() <= next.version()) {
             return next;
         }
-        long epoch = Math.max(next.topology().epoch(), wanted.topology().epoch());
-        return next.withVersion(wanted.version()).withTopology(wanted.topology().withEpoch(epoch));
+        long epoch = Math.max(next.topology().epoch(), target.topology().epoch());
+        return next.withVersion(target.version()).withTopology(target.topology().withEpoch(epoch));
     }
 
-    private Plan showPlan(Revision before, String name, Revision after) {
-        Plan plan = Plan.of(NamedTopology.byVersion(before), new NamedTopology(name, after), ask::oldValues, terminal);
-        show(() -> plan.print(terminal));
+    private ChangePlan showPlan(Revision before, String name, Revision after) {
+        ChangePlan plan = ChangePlan.of(
+                NamedTopology.byVersion(before), new NamedTopology(name, after), askOption::findStaleValues, terminal);
+        printUnlessJson(() -> plan.print(terminal));
         return plan;
     }
 
-    private boolean accepts(Plan plan) {
-        AskOption.report(plan.oldValues(), false, terminal);
+    private boolean reviewPlan(ChangePlan plan) {
+        AskOption.report(plan.staleValues(), false, terminal);
         String warning = plan.warning();
         if (warning != null) {
             terminal.warn(warning);
@@ -176,6 +186,6 @@ abstract class ChangeCommand extends StoreCommand {
                 return false;
             }
         }
-        return consents();
+        return confirm();
     }
 }

@@ -1,23 +1,23 @@
 package dev.clockwise.cli.topology;
 
-import dev.clockwise.cli.plan.Plan;
+import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How {@code apply} or {@code rollback} ended. People have seen the plan before.
+ * The result of {@code apply} or {@code rollback}. In text mode, the plan has already been printed.
  *
- * @param plan null if the store had no topology and no history
- * @param version the version that has the wanted topology; null if the change was not accepted
- * @param notes what was written, for people
+ * @param plan the plan; null if the store had neither a topology nor a history
+ * @param version the version that contains the target topology; null if the change was not confirmed
+ * @param notes messages that describe what was written
  */
-record ChangeReport(@Nullable Plan plan, @Nullable Long version, List<String> notes) implements Report {
+record ChangeReport(@Nullable ChangePlan plan, @Nullable Long version, List<String> notes) implements Report {
 
     @Override
     public void print(Terminal terminal) {
-        notes.forEach(terminal::line);
+        notes.forEach(terminal::println);
     }
 
     @Override
@@ -26,6 +26,6 @@ record ChangeReport(@Nullable Plan plan, @Nullable Long version, List<String> no
         json.flag("applied", version != null)
                 .count("version", version)
                 .array("notes", notes, json::text)
-                .objectOrNull("plan", plan, present -> present.write(json));
+                .objectOrNull("plan", plan, changePlan -> changePlan.write(json));
     }
 }

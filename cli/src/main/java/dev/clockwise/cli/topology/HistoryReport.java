@@ -1,90 +1,94 @@
 package dev.clockwise.cli.topology;
 
-import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.plan.Plan;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Versions of a store, oldest first. */
+/** The versions in a topology store, oldest first. */
 record HistoryReport(List<Step> steps) implements Report {
 
-    /** A version, the one that the history has before it, and the plan between them. The oldest has neither. */
+    /**
+     * A version, its predecessor in the history, and the plan between them. The last two are null for the oldest
+     * version.
+     */
     record Step(
             HistoryEntry entry,
             @Nullable Revision previous,
-            @Nullable Plan plan) {}
+            @Nullable ChangePlan plan) {}
 
     @Override
     public void print(Terminal terminal) {
         for (Step step : steps) {
-            printHead(step.entry(), terminal);
+            printHeader(step.entry(), terminal);
             if (step.previous() != null
                     && step.previous().version() != step.entry().version() - 1) {
-                terminal.line("  compared with version " + step.previous().version()
-                        + ", as the history has none between them:");
+                terminal.println("  compared with version " + step.previous().version()
+                        + ", because the versions in between are not in the history:");
             }
             if (step.plan() == null) {
-                terminal.line("  "
-                        + Wording.plural(
+                terminal.println("  "
+                        + Formatting.plural(
                                 step.entry().revision().topology().nodes().size(), "node")
-                        + "; the history begins here");
+                        + "; oldest version in the history");
             } else if (step.entry().revision().state() == Revision.State.PLAIN) {
-                changes(step, step.plan()).forEach(line -> terminal.line("  " + line));
+                changes(step, step.plan()).forEach(line -> terminal.println("  " + line));
             }
         }
     }
 
-    private static List<String> changes(Step step, Plan plan) {
+    private static List<String> changes(Step step, ChangePlan plan) {
         Revision previous = step.previous();
         Revision revision = step.entry().revision();
         List<String> lines = new ArrayList<>(plan.summary());
         if (previous == null) {
             return lines;
         }
-        boolean moving = previous.state() != Revision.State.PLAIN;
-        List<String> states = revision.completes(previous) ? List.of() : SyncState.changes(previous, revision);
+        boolean wasMoving = previous.state() != Revision.State.PLAIN;
+        List<String> syncChanges =
+                revision.completes(previous) ? List.of() : ReplicationStatus.changes(previous, revision);
         if (revision.topology().equals(previous.topology())
                 && !revision.completes(previous)
-                && (moving || !states.isEmpty())) {
+                && (wasMoving || !syncChanges.isEmpty())) {
             lines.clear();
         }
-        lines.addAll(states);
+        lines.addAll(syncChanges);
         if (revision.storedReplicas() != previous.storedReplicas()) {
             lines.add(
                     revision.storedReplicas() == 1
-                            ? "replication has ended"
-                            : "routers store " + Wording.copies(revision.storedReplicas()) + " of each key");
+                            ? "replication was disabled"
+                            : "routers store " + Formatting.copies(revision.storedReplicas()) + " of each key");
         }
-        if (!moving) {
+        if (!wasMoving) {
             return lines;
         }
         lines.add(
                 0,
                 revision.completes(previous)
-                        ? "the move has switched: the keys are at their new servers"
+                        ? "the move cut over: the keys are on their new servers"
                         : "the move was cancelled");
         return lines;
     }
 
-    static void printHead(HistoryEntry entry, Terminal terminal) {
+    static void printHeader(HistoryEntry entry, Terminal terminal) {
         Revision revision = entry.revision();
-        terminal.line(
+        terminal.println(
                 Styled.bold("version " + entry.version()),
                 entry.when()
                         .map(when -> "  " + when.truncatedTo(ChronoUnit.SECONDS) + "  " + entry.who())
                         .orElse(""));
-        terminal.line("  ", Styled.dim(entry.command()));
+        terminal.println("  ", Styled.dim(entry.command()));
         if (revision.state() != Revision.State.PLAIN) {
-            terminal.line("  state: " + revision.state().word()
+            terminal.println("  state: " + revision.state().word()
                     + revision.deadline().map(end -> " until " + end).orElse(""));
         }
     }
@@ -92,7 +96,7 @@ record HistoryReport(List<Step> steps) implements Report {
     @Override
     public void write(Json json) {
         json.objects("versions", steps, step -> {
-            writeHead(step.entry(), json);
+            writeHeader(step.entry(), json);
             json.number("epoch", step.entry().revision().topology().epoch())
                     .count(
                             "previous",
@@ -101,7 +105,7 @@ record HistoryReport(List<Step> steps) implements Report {
         });
     }
 
-    static void writeHead(HistoryEntry entry, Json json) {
+    static void writeHeader(HistoryEntry entry, Json json) {
         json.number("version", entry.version())
                 .text("when", entry.when().map(Instant::toString).orElse(null))
                 .text("who", entry.who())
@@ -110,6 +114,6 @@ record HistoryReport(List<Step> steps) implements Report {
                 .text(
                         "deadline",
                         entry.revision().deadline().map(Instant::toString).orElse(null));
-        SyncState.write(entry.revision(), json);
+        ReplicationStatus.write(entry.revision(), json);
     }
 }

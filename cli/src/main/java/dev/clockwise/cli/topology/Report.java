@@ -3,12 +3,12 @@ package dev.clockwise.cli.topology;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 
-/** What a verb has found. It decides nothing. */
+/** The printable result of a {@code topology} subcommand. */
 interface Report {
 
-    /** Prints it for people. */
+    /** Prints the result as text. */
     void print(Terminal terminal);
 
-    /** Writes its fields into the object that is open. */
+    /** Writes the result's fields into the current JSON object. */
     void write(Json json);
 }

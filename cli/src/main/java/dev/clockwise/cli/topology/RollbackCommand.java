@@ -6,12 +6,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise topology rollback}. */
+/** {@code clockwise topology rollback}: republishes an earlier topology. */
 @Command(
         name = "rollback",
         description = {
-            "Publishes the topology of an old version as a new version.",
-            "It shows the plan and asks first. Keys stay where they are; clockwise move --reverse takes them back."
+            "Republish an earlier topology as a new version.",
+            "Shows the plan and asks for confirmation. Keys are not migrated; to move them back, use"
+                    + " clockwise move --reverse."
         },
         footer = {
             "  clockwise topology rollback -t zk://zk-1/cache 4",
@@ -19,10 +20,10 @@ import picocli.CommandLine.Parameters;
         })
 final class RollbackCommand extends ChangeCommand {
 
-    @Parameters(paramLabel = "VERSION", description = "A version in the history.")
+    @Parameters(paramLabel = "VERSION", description = "The version to restore.")
     private long version;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
 
     RollbackCommand(Terminal terminal) {
@@ -30,7 +31,7 @@ final class RollbackCommand extends ChangeCommand {
     }
 
     @Override
-    NamedTopology wanted(Versions versions) {
+    NamedTopology target(StoredVersions versions) {
         return new NamedTopology("a copy of version " + version, versions.find(version));
     }
 
@@ -40,12 +41,12 @@ final class RollbackCommand extends ChangeCommand {
     }
 
     @Override
-    boolean consents() {
-        // With --json nobody has seen the plan yet.
+    boolean confirm() {
+        // Do not prompt with --json, because the plan has not been shown.
         if (yes
-                || (terminal.typed()
+                || (terminal.stdinIsTty()
                         && !json
-                        && terminal.confirms("Go back to the topology of version " + version + "?"))) {
+                        && terminal.confirm("Roll back to the topology of version " + version + "?"))) {
             return true;
         }
         terminal.warn("not applied: add --yes to accept this plan; " + store + " is unchanged");

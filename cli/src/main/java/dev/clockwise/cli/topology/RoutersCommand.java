@@ -1,42 +1,47 @@
 package dev.clockwise.cli.topology;
 
-import dev.clockwise.cli.options.NodeTrustOption;
-import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.topology.document.Revision;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code clockwise topology routers}. */
+/** {@code clockwise topology routers}: lists the routers connected to the Redis nodes. */
 @Command(
         name = "routers",
-        description = "Asks the Redis nodes which routers serve, since when, at which version.",
+        description = "List the connected routers and their topology versions.",
         footer = {
             "  clockwise topology routers -t zk://zk-1/cache",
             "",
-            "Exit code 1 where no router is seen, or one is not at the present version; 2 where a node could not be asked."
+            "Exits with 1 if no router is found or a router is not at the current version, and with 2 if"
+                    + " a node could not be queried."
         })
 final class RoutersCommand extends StoreCommand {
 
     @Mixin
-    private NodeTrustOption trust = new NodeTrustOption();
+    private NodeTlsOptions trust = new NodeTlsOptions();
 
     RoutersCommand(Terminal terminal) {
         super(terminal);
     }
 
     @Override
-    int run(Versions versions) {
-        Revision present = versions.source().current();
-        Routers found = Phase.of(terminal, "asking the nodes", () -> Routers.ask(present, trust::addTo));
-        RoutersReport report = new RoutersReport(store.toString(), present.version(), found);
+    int run(StoredVersions versions) {
+        Revision current = versions.source().current();
+        ConnectedRouters routers = BusyIndicator.run(
+                terminal, "querying the nodes", () -> ConnectedRouters.query(current, trust::applyTo));
+        RoutersReport report = new RoutersReport(store.toString(), current.version(), routers);
         print(report);
-        found.problems().forEach(terminal::warn);
-        if (!found.problems().isEmpty()) {
-            return Exit.FAULT;
+        routers.problems().forEach(terminal::warn);
+        if (!routers.problems().isEmpty()) {
+            return ExitCodes.ERROR;
         }
-        return report.current() > 0 && report.current() == found.seen().size() ? Exit.FINE : Exit.FOUND;
+        return report.upToDateCount() > 0
+                        && report.upToDateCount() == routers.entries().size()
+                ? ExitCodes.OK
+                : ExitCodes.PROBLEM_FOUND;
     }
 }

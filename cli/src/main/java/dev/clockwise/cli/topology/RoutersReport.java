@@ -1,67 +1,68 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.Routers;
+import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Locale;
 import java.util.Objects;
 
-/** The routers at the nodes of a store's present version. */
-record RoutersReport(String name, long version, Routers found) implements Report {
+/** The routers connected to the nodes of the current topology. */
+record RoutersReport(String name, long version, ConnectedRouters routers) implements Report {
 
-    /** So many routers serve the present version. */
-    long current() {
-        return found.seen().stream()
-                .filter(router -> router.state() == Routers.State.CURRENT)
+    /** Returns the number of routers that serve the current version. */
+    long upToDateCount() {
+        return routers.entries().stream()
+                .filter(router -> router.state() == ConnectedRouters.State.CURRENT)
                 .count();
     }
 
     @Override
     public void print(Terminal terminal) {
-        terminal.line(
+        terminal.println(
                 Styled.bold(name),
-                " is at version " + version + "; " + Wording.plural(found.answered(), "node") + " answered");
-        if (found.seen().isEmpty()) {
-            terminal.line("No router was seen.");
+                " is at version " + version + "; " + Formatting.plural(routers.respondingNodes(), "node")
+                        + " responded");
+        if (routers.entries().isEmpty()) {
+            terminal.println("No routers found.");
             return;
         }
-        terminal.line();
-        Table table = new Table("ROUTER", "HOST", "CONNECTED SINCE", ">NODES", ">VERSION", "STATE");
-        for (Routers.Seen router : found.seen()) {
-            table.row(
+        terminal.println();
+        TextTable table = new TextTable("ROUTER", "HOST", "CONNECTED SINCE", ">NODES", ">VERSION", "STATE");
+        for (ConnectedRouters.RouterEntry router : routers.entries()) {
+            table.addRow(
                     router.name(),
                     router.host(),
                     router.since().toString(),
-                    Wording.count(router.nodes()),
+                    Formatting.count(router.nodes()),
                     Objects.toString(router.version(), "-"),
-                    word(router));
+                    stateName(router));
         }
         table.print(terminal);
-        terminal.line();
-        terminal.line("At version " + version + ": " + current() + " of "
-                + Wording.plural(found.seen().size(), "router") + ".");
+        terminal.println();
+        terminal.println("At version " + version + ": " + upToDateCount() + " of "
+                + Formatting.plural(routers.entries().size(), "router") + ".");
     }
 
     @Override
     public void write(Json json) {
         json.number("version", version)
-                .number("answered", found.answered())
+                .number("answered", routers.respondingNodes())
                 .objects(
                         "routers",
-                        found.seen(),
+                        routers.entries(),
                         router -> json.text("name", router.name())
                                 .text("host", router.host())
                                 .text("since", router.since().toString())
                                 .number("nodes", router.nodes())
                                 .count("version", router.version())
-                                .text("state", word(router)))
-                .array("problems", found.problems(), json::text);
+                                .text("state", stateName(router)))
+                .array("problems", routers.problems(), json::text);
     }
 
-    private static String word(Routers.Seen router) {
+    private static String stateName(ConnectedRouters.RouterEntry router) {
         return router.state().name().toLowerCase(Locale.ROOT);
     }
 }

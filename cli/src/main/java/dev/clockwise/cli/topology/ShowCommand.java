@@ -1,7 +1,7 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.files.OutputFiles;
-import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code clockwise topology show}. */
+/** {@code clockwise topology show}: prints the current topology. */
 @Command(
         name = "show",
-        description = "Prints the present version and its nodes, without passwords.",
+        description = "Show the current topology and its nodes, without passwords.",
         footer = "  clockwise topology show -t zk://zk-1/cache --save next.yaml")
 final class ShowCommand extends StoreCommand {
 
     @Option(
             names = "--save",
             paramLabel = "FILE",
-            description = "Write the whole topology with the next version, to edit and apply it.")
+            description = "Save the full topology with the next version number, ready to edit and apply.")
     private @Nullable Path save;
 
     ShowCommand(Terminal terminal) {
@@ -30,17 +30,17 @@ final class ShowCommand extends StoreCommand {
     }
 
     @Override
-    int run(Versions versions) {
+    int run(StoredVersions versions) {
         TopologySource source = versions.source();
         List<HistoryEntry> latest = source.history(source.current().version(), Long.MAX_VALUE);
-        HistoryEntry present = latest.get(latest.size() - 1);
-        print(new ShowReport(store.toString(), present));
+        HistoryEntry current = latest.get(latest.size() - 1);
+        print(new ShowReport(store.toString(), current));
         if (save != null) {
-            Revision draft = present.revision().then(present.revision().topology());
+            Revision draft = current.revision().then(current.revision().topology());
             OutputFiles.writeTopology(store.files(), "--save", save, draft);
-            terminal.report("wrote a draft of version " + draft.version() + " to " + save
+            terminal.printErr("wrote a draft of version " + draft.version() + " to " + save
                     + ": edit it, then use clockwise topology apply");
         }
-        return Exit.FINE;
+        return ExitCodes.OK;
     }
 }

@@ -2,74 +2,77 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.json.PublicAddress;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.json.RedactedAddress;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Objects;
 
-/** The present version of a store. */
+/** The current version in a topology store. */
 record ShowReport(String name, HistoryEntry entry) implements Report {
 
     @Override
     public void print(Terminal terminal) {
         Revision revision = entry.revision();
-        terminal.line(Styled.bold(name));
-        HistoryReport.printHead(entry, terminal);
-        terminal.line();
+        terminal.println(Styled.bold(name));
+        HistoryReport.printHeader(entry, terminal);
+        terminal.println();
         printTopology(revision.topology(), terminal);
-        revision.replication().ifPresent(section -> printReplication(revision, section, terminal));
+        revision.replication().ifPresent(replication -> printReplication(revision, replication, terminal));
         revision.next().ifPresent(next -> {
-            terminal.line();
-            terminal.line(Styled.bold("After the move:"));
+            terminal.println();
+            terminal.println(Styled.bold("After the move:"));
             printTopology(next, terminal);
-            terminal.line(
-                    "If no clockwise move runs any more, start it again, or end the move with clockwise move --cancel.");
+            terminal.println("If clockwise move is no longer running, rerun it, or cancel the move with clockwise"
+                    + " move --cancel.");
         });
     }
 
-    private static void printReplication(Revision revision, Replication section, Terminal terminal) {
-        terminal.line();
-        terminal.line(SyncState.summary(revision));
-        section.notInSync()
-                .forEach(member -> terminal.line("  ", Styled.warning(member.id() + " is " + SyncState.of(member))));
+    private static void printReplication(Revision revision, Replication replication, Terminal terminal) {
+        terminal.println();
+        terminal.println(ReplicationStatus.summary(revision));
+        replication
+                .notInSync()
+                .forEach(member -> terminal.println(
+                        "  ", Styled.warning(member.id() + " is " + ReplicationStatus.describe(member))));
         if (!revision.replicationFits()) {
-            terminal.line(Styled.warning("warning: " + SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY));
+            terminal.println(Styled.warning(
+                    "warning: " + ReplicationStatus.MISMATCH_MESSAGE + ": " + ReplicationStatus.MISMATCH_REMEDY));
         }
-        SyncState.unavailable(revision)
-                .ifPresent(
-                        keys -> terminal.line(Styled.warning("warning: " + keys.problem() + ": " + keys.remedy(""))));
+        ReplicationStatus.unavailable(revision)
+                .ifPresent(keys ->
+                        terminal.println(Styled.warning("warning: " + keys.problem() + ": " + keys.remedy(""))));
     }
 
     static void printTopology(Topology topology, Terminal terminal) {
         List<String> options = TopologyDocument.options(topology.rule());
-        terminal.line("epoch " + topology.epoch() + ", "
-                + Wording.plural(topology.nodes().size(), "node") + ", placement "
+        terminal.println("epoch " + topology.epoch() + ", "
+                + Formatting.plural(topology.nodes().size(), "node") + ", placement "
                 + topology.rule().type()
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
-                + (topology.replicas() > 1 ? ", " + Wording.copies(topology.replicas()) : ""));
-        Table table = new Table("NODE", ">WEIGHT", "ZONE", "ADDRESS");
+                + (topology.replicas() > 1 ? ", " + Formatting.copies(topology.replicas()) : ""));
+        TextTable table = new TextTable("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
-            table.row(
+            table.addRow(
                     node.id(),
                     node.weight().toPlainString(),
                     Objects.requireNonNullElse(node.zone(), "-"),
-                    Objects.requireNonNullElse(PublicAddress.of(node), "-"));
+                    Objects.requireNonNullElse(RedactedAddress.of(node), "-"));
         }
         table.print(terminal);
     }
 
     @Override
     public void write(Json json) {
-        HistoryReport.writeHead(entry, json);
+        HistoryReport.writeHeader(entry, json);
         writeTopology(entry.revision().topology(), json);
         json.objectOrNull("next", entry.revision().next().orElse(null), next -> writeTopology(next, json));
     }
@@ -86,6 +89,6 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                         node -> json.node("id", node)
                                 .weight("weight", node.weight())
                                 .text("zone", node.zone())
-                                .text("address", PublicAddress.of(node)));
+                                .text("address", RedactedAddress.of(node)));
     }
 }

@@ -4,10 +4,10 @@ import dev.clockwise.cli.terminal.Terminal;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code clockwise topology}: the one topology that many routers follow. */
+/** {@code clockwise topology}: groups the subcommands that manage a topology store. */
 @Command(
         name = "topology",
-        description = "Shows and changes the topology that routers follow, and shows its history.",
+        description = "Show, publish and roll back versions of a stored topology.",
         synopsisSubcommandLabel = "VERB",
         footer = {
             "  clockwise topology show -t zk://zk-1,zk-2,zk-3/cache --save next.yaml",
@@ -15,12 +15,12 @@ import picocli.CommandLine.Command;
             "  clockwise topology history -t etcd://etcd-1,etcd-2/cache",
             "  clockwise topology rollback -t topology.yaml 4",
             "",
-            "Exit code 1 where a change was not accepted, versions differ, or a router is late. See docs/versions.md."
+            "Exits with 1 if a change was not confirmed, two versions differ, or a router is out of"
+                    + " date. See docs/versions.md."
         })
 public final class TopologyCommand {
 
-    /** Its verbs. */
-    public List<Object> verbs(Terminal terminal) {
+    public List<Object> subcommands(Terminal terminal) {
         return List.of(
                 new ShowCommand(terminal),
                 new ApplyCommand(terminal),

@@ -1,8 +1,7 @@
 /**
- * The verb {@code topology}. {@code TopologyCommand} lists its six verbs, and {@code StoreCommand} is what they share.
- * Each makes a {@code Report}, which has its text and its JSON. {@code ChangeCommand} has the steps of {@code apply} and
- * {@code rollback}. {@code Versions} is what was found in the store.
- * The package {@code plan} works out what moves, and publishes.
+ * The {@code topology} subcommands, listed in {@code TopologyCommand}. Each extends {@code StoreCommand}, reads the
+ * store through {@code StoredVersions}, and prints a {@code Report}. {@code ChangeCommand} contains the logic shared by
+ * {@code apply} and {@code rollback}, which use the {@code plan} package to compute key movement and to publish.
  */
 @NullMarked
 package dev.clockwise.cli.topology;

@@ -6,13 +6,13 @@ import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
 
-/** The Redis Cluster of {@code up --cluster}: primaries with one replica each, and an empty server that can join. */
+/** The local Redis Cluster for {@code up --cluster}: primaries with one replica each, plus an empty spare server. */
 final class DemoCluster implements AutoCloseable {
 
-    /** A failover needs the votes of most primaries, so fewer could not survive the loss of one. */
-    static final int FEWEST = 3;
+    /** Failover requires a majority of the primaries, so fewer than three could not survive a failure. */
+    static final int MIN_PRIMARIES = 3;
 
-    static final int MOST = 16;
+    static final int MAX_PRIMARIES = 16;
 
     private final LocalCluster cluster;
     private final LocalRedis spare;
@@ -20,34 +20,33 @@ final class DemoCluster implements AutoCloseable {
     DemoCluster(int primaries) throws IOException, InterruptedException {
         cluster = LocalCluster.start(primaries, 1, "--cluster-require-full-coverage", "no");
         try {
-            spare = cluster.spare();
+            spare = cluster.startSpare();
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
             throw e;
         }
     }
 
-    /** Its name as a topology. */
+    /** Returns the {@code cluster://} URL. */
     String name() {
         return cluster.name();
     }
 
-    /** Prints its servers. */
-    void report(Terminal terminal) throws IOException, InterruptedException {
+    void printServers(Terminal terminal) throws IOException, InterruptedException {
         for (int i = 0; i < cluster.primaries().size(); i++) {
             LocalRedis primary = cluster.primaries().get(i);
-            terminal.line("  primary " + address(primary) + ", process "
+            terminal.println("  primary " + address(primary) + ", process "
                     + primary.process().pid() + ", with a replica at "
                     + address(cluster.replicas().get(i)));
         }
-        terminal.line("embedded " + RedisBinary.chosen() + " as " + name() + "; " + address(spare)
-                + " is empty, and can join");
+        terminal.println("embedded " + RedisBinary.selected() + " as " + name() + "; " + address(spare)
+                + " is an empty spare that you can add");
     }
 
-    /** Prints the commands for a join and a crash. */
-    void suggest(Terminal terminal) {
-        terminal.line("  clockwise move -t " + name() + " --add " + address(spare));
-        terminal.line("  kill -9 " + cluster.primaries().get(0).process().pid());
+    /** Prints commands that add the spare server and crash a primary. */
+    void printExampleCommands(Terminal terminal) {
+        terminal.println("  clockwise move -t " + name() + " --add " + address(spare));
+        terminal.println("  kill -9 " + cluster.primaries().get(0).process().pid());
     }
 
     private static String address(LocalRedis server) {

@@ -16,21 +16,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A topology of embedded nodes in a temporary folder. The user may edit the file, to see nodes join and leave. */
+/** A temporary topology file with embedded nodes, for the demo. The user can edit it to add and remove nodes. */
 final class DemoTopology implements AutoCloseable {
 
-    /** Nodes are placed evenly, and keys with the same tag together. */
+    /** A slots placement with Redis hash tags. */
     private static final SlotsRule SLOTS = SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16);
 
     private final Watchdog watchdog;
 
-    /** Writes so many nodes, named node-1 and so on. The version is 0, so it is 1 when they have their addresses. */
+    /**
+     * Writes a topology with nodes node-1 to node-N. It starts at version 0 and becomes version 1 once the addresses
+     * are filled in.
+     */
     DemoTopology(int count) throws IOException {
         List<Node> nodes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> Node.of("node-" + i).withAddress(NodeAddress.EMBEDDED))
                 .toList();
         String text = TopologyDocument.write(Revision.of(0, Topology.of(SLOTS, nodes)), DocumentFormat.YAML);
-        watchdog = Watchdog.ofFolder("clockwise-up-");
+        watchdog = Watchdog.forDirectory("clockwise-up-");
         try {
             Files.writeString(file(), text);
         } catch (IOException e) {
@@ -40,10 +43,10 @@ final class DemoTopology implements AutoCloseable {
     }
 
     Path file() {
-        return watchdog.folder().resolve("topology.yaml");
+        return watchdog.directory().resolve("topology.yaml");
     }
 
-    /** Deletes the folder with all that is in it by now. */
+    /** Deletes the temporary directory and its contents. */
     @Override
     public void close() {
         watchdog.close();

@@ -19,42 +19,47 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may call {@link #has}, {@link #pid} and {@link #keep}.
+ * The Redis processes that {@code clockwise up} starts for nodes with the placeholder address {@code embedded}. Only
+ * one thread may start or stop servers; any thread may call {@link #manages}, {@link #pid} and
+ * {@link #retainReferenced}.
  *
- * <p>A server outlives its node, as any other server does. So commands on their way get their replies, and a change can be
- * undone. It ends with the router, or earlier when a new server needs its room.
+ * <p>A server keeps running after its node is removed, so that in-flight commands complete and the change can be
+ * undone. It is stopped when the router exits, or earlier if the server limit is reached.
  */
 final class EmbeddedServers implements AutoCloseable {
 
-    /** Each server is a process of some megabytes. A slip in a document must not start thousands. */
-    static final int MOST = 64;
+    /** Prevents a mistake in a topology file from starting thousands of processes. */
+    static final int MAX_SERVERS = 64;
 
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
 
-    /** The servers that a move has ordered. No document has named them yet. */
+    /** Addresses of servers that were started for a move but are not yet in any topology version. */
     private final Set<String> reserved = ConcurrentHashMap.newKeySet();
 
     private final Consumer<String> onExit;
 
-    /** {@code onExit} gets the address of each server that has ended, on any thread. It must not wait. */
+    /**
+     * Creates an empty set of servers. {@code onExit} receives the address of each server that exits; it may run on any
+     * thread and must not block.
+     */
     EmbeddedServers(Consumer<String> onExit) {
         this.onExit = onExit;
     }
 
-    static boolean areWantedBy(Topology topology) {
-        return topology.nodes().stream().anyMatch(EmbeddedServers::wants);
+    static boolean hasPlaceholders(Topology topology) {
+        return topology.nodes().stream().anyMatch(EmbeddedServers::isPlaceholder);
     }
 
-    static boolean wants(Node node) {
+    static boolean isPlaceholder(Node node) {
         return NodeAddress.EMBEDDED.equals(node.address());
     }
 
-    /** Whether the node's server was started here. */
-    boolean has(Node node) {
+    /** Returns whether the node's server was started by this instance. */
+    boolean manages(Node node) {
         return byAddress.containsKey(address(node));
     }
 
-    /** The process id of the node's server, if that was started here. */
+    /** Returns the process id of the node's server, if this instance started it. */
     OptionalLong pid(Node node) {
         LocalRedis server = byAddress.get(address(node));
         return server == null
@@ -62,7 +67,10 @@ final class EmbeddedServers implements AutoCloseable {
                 : OptionalLong.of(server.process().pid());
     }
 
-    /** Replaces a server that has died by an empty one at the same address. Returns false if there is no such server. */
+    /**
+     * Replaces a dead server with an empty one at the same address. Returns false if the server is unknown or still
+     * running.
+     */
     boolean restart(String address) throws IOException, InterruptedException {
         LocalRedis dead = byAddress.get(address);
         if (dead == null || dead.process().isAlive()) {
@@ -80,71 +88,77 @@ final class EmbeddedServers implements AutoCloseable {
     }
 
     /**
-     * The topology after {@code wanted}, with a real address in place of each word. A node keeps the running server that it
-     * has in {@code served}. Every other node gets a new, empty one.
+     * Returns {@code target} at the next epoch, with each placeholder replaced by a real address. A node keeps its
+     * running server from {@code served}; other nodes get a new, empty server.
      */
-    Topology withAddresses(Topology wanted, Topology served) throws IOException, InterruptedException {
-        long count =
-                wanted.nodes().stream().filter(node -> wants(node) || has(node)).count();
-        if (count > MOST) {
-            throw new IOException(
-                    "at most " + MOST + " nodes may be embedded (was " + count + "): give the others an address");
+    Topology withAddresses(Topology target, Topology served) throws IOException, InterruptedException {
+        long count = target.nodes().stream()
+                .filter(node -> isPlaceholder(node) || manages(node))
+                .count();
+        if (count > MAX_SERVERS) {
+            throw new IOException("at most " + MAX_SERVERS + " nodes may be embedded (was " + count
+                    + "): give the others an address");
         }
         if (byAddress.size()
-                        + wanted.nodes().stream().filter(EmbeddedServers::wants).count()
-                > MOST) {
-            keepOnlyThoseOf(wanted, served);
+                        + target.nodes().stream()
+                                .filter(EmbeddedServers::isPlaceholder)
+                                .count()
+                > MAX_SERVERS) {
+            stopUnreferenced(target, served);
         }
         List<Node> nodes = new ArrayList<>();
-        for (Node node : wanted.nodes()) {
-            if (wants(node)) {
-                String before =
+        for (Node node : target.nodes()) {
+            if (isPlaceholder(node)) {
+                String currentAddress =
                         served.node(node.id()).map(EmbeddedServers::address).orElse("");
-                nodes.add(node.withAddress(runs(before) ? before : start()));
+                nodes.add(node.withAddress(isRunning(currentAddress) ? currentAddress : start()));
             } else {
                 nodes.add(node);
             }
         }
-        return after(wanted, nodes);
+        return withNodesAtNextEpoch(target, nodes);
     }
 
-    /** The topology after this one, with the word in place of the address of each of these servers. */
-    Topology withWords(Topology topology) {
-        return after(
+    /** Returns the topology at the next epoch, with the addresses of these servers replaced by the placeholder. */
+    Topology withPlaceholders(Topology topology) {
+        return withNodesAtNextEpoch(
                 topology,
                 topology.nodes().stream()
-                        .map(node -> has(node) ? node.withAddress(NodeAddress.EMBEDDED) : node)
+                        .map(node -> manages(node) ? node.withAddress(NodeAddress.EMBEDDED) : node)
                         .toList());
     }
 
-    /** Starts a server for a move. Call {@link #release} later. */
-    String reserve(Revision now) throws IOException, InterruptedException {
-        if (byAddress.size() >= MOST) {
-            keepOnlyThoseOf(now.topology(), now.next().orElse(now.topology()));
+    /** Starts a server for a move and returns its address. The caller must call {@link #release} later. */
+    String reserve(Revision current) throws IOException, InterruptedException {
+        if (byAddress.size() >= MAX_SERVERS) {
+            stopUnreferenced(current.topology(), current.next().orElse(current.topology()));
         }
-        if (byAddress.size() >= MOST) {
-            throw new IOException("at most " + MOST + " nodes may be embedded");
+        if (byAddress.size() >= MAX_SERVERS) {
+            throw new IOException("at most " + MAX_SERVERS + " nodes may be embedded");
         }
         String address = start();
         reserved.add(address);
         return address;
     }
 
-    /** The servers that this document names run on, even if its move is cancelled. The next move looks at them. */
-    void keep(Revision revision) {
+    /**
+     * Keeps the reserved servers that this revision references running, even if its move is canceled, because the next
+     * move inspects them.
+     */
+    void retainReferenced(Revision revision) {
         addresses(revision).forEach(reserved::remove);
     }
 
-    /** Stops a reserved server, unless a document has named it. */
-    void release(String address, Revision now) {
-        keep(now);
+    /** Stops a reserved server, unless a topology version has referenced it. */
+    void release(String address, Revision current) {
+        retainReferenced(current);
         if (reserved.remove(address)) {
             Objects.requireNonNull(byAddress.remove(address)).close();
         }
     }
 
-    /** Whether the document names one of these servers, before or after its move. */
-    boolean areNamedBy(Revision revision) {
+    /** Returns whether the revision's current or next topology references any of these servers. */
+    boolean isAnyReferencedBy(Revision revision) {
         return addresses(revision).anyMatch(byAddress::containsKey);
     }
 
@@ -154,13 +168,13 @@ final class EmbeddedServers implements AutoCloseable {
                 .map(EmbeddedServers::address);
     }
 
-    private static Topology after(Topology topology, List<Node> nodes) {
+    private static Topology withNodesAtNextEpoch(Topology topology, List<Node> nodes) {
         return Topology.of(topology.rule(), nodes)
                 .withReplicas(topology.replicas())
                 .withEpoch(topology.nextEpoch());
     }
 
-    private boolean runs(String address) {
+    private boolean isRunning(String address) {
         LocalRedis server = byAddress.get(address);
         return server != null && server.process().isAlive();
     }
@@ -173,22 +187,22 @@ final class EmbeddedServers implements AutoCloseable {
                 watch(address, server);
                 return address;
             }
-            server.close(); // It got the port of a server that died, and a node may still name that one.
+            server.close(); // The port belonged to a dead server that a node may still reference, so retry.
         }
     }
 
-    private void keepOnlyThoseOf(Topology... topologies) {
-        Set<String> named = Stream.of(topologies)
+    private void stopUnreferenced(Topology... topologies) {
+        Set<String> referenced = Stream.of(topologies)
                 .flatMap(topology -> topology.nodes().stream())
                 .map(EmbeddedServers::address)
                 .collect(Collectors.toCollection(HashSet::new));
-        named.addAll(reserved);
+        referenced.addAll(reserved);
         byAddress.forEach((address, server) -> {
-            if (!named.contains(address)) {
+            if (!referenced.contains(address)) {
                 server.close();
             }
         });
-        byAddress.keySet().retainAll(named);
+        byAddress.keySet().retainAll(referenced);
     }
 
     private static String address(Node node) {
@@ -198,6 +212,6 @@ final class EmbeddedServers implements AutoCloseable {
     @Override
     public void close() {
         reserved.clear();
-        keepOnlyThoseOf();
+        stopUnreferenced();
     }
 }

@@ -2,8 +2,8 @@ package dev.clockwise.cli.up;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.files.CommentedCopy;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.cli.files.CommentBackup;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.Fleet;
@@ -34,27 +34,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A topology file whose nodes may have the address {@code embedded}. Listeners never see that word. This source starts the
- * servers, writes their addresses to the file as the next version, and reports that version.
+ * A file-based topology source that supports the placeholder address {@code embedded}. It starts a Redis server for
+ * each such node and writes the real addresses to the file as the next version, so listeners never see the placeholder.
  *
- * <p>A move gets its servers at the {@link ServerDesk}, so this source publishes nothing for it. At its end it writes the word
- * back, so the file can be served again. That cancels a move, because its servers end.
+ * <p>A move obtains new servers through the {@link ProvisioningSocket} instead. On close, the placeholders are written
+ * back so that the file can be served again, which also cancels any move in progress.
  *
- * <p>If all nodes are embedded, replication begins anew with their addresses. A server of a replicated topology that dies is
- * started again, and routers refill it. Thread-safe.
+ * <p>If all nodes are embedded, replication is reinitialized for the new servers. In a replicated topology, a server
+ * that dies is restarted and then resynced by the routers. Thread-safe.
  */
-final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
+final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provider {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
 
-    /** So long a dead server stays dead. One can watch the failover meanwhile. */
-    private static final long RESTART_SECONDS = 3;
+    /** Leaves time to observe the failover before a dead server is restarted. */
+    private static final long RESTART_DELAY_SECONDS = 3;
 
     private final Path path;
     private final StoreSource file;
     private final TopologyFeed served;
     private final EmbeddedServers servers = new EmbeddedServers(this::restartLater);
-    private @Nullable ServerDesk desk;
+    private @Nullable ProvisioningSocket provisioningSocket;
     private boolean closed;
 
     private EmbeddingSource(Path path) {
@@ -64,20 +64,20 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     /**
-     * Reads the file, starts the servers that it wants, and watches it.
+     * Reads the file, starts its embedded servers, and watches it for changes.
      *
-     * @throws DocumentException if that fails; then nothing is left running
+     * @throws DocumentException if this fails, in which case no servers are left running
      */
     static EmbeddingSource open(Path path) {
         return open(path, null);
     }
 
-    /** The same, and it begins replication if {@code replicas} is given. */
+    /** Like {@link #open(Path)}, but also enables replication if {@code replicas} is not null. */
     static EmbeddingSource open(Path path, @Nullable ReplicasOption replicas) {
         EmbeddingSource source = new EmbeddingSource(path);
         try {
-            source.served.adopt(source.embed(true, replicas));
-            var unused = source.file.watch(source::found);
+            source.served.adopt(source.startServers(true, replicas));
+            var unused = source.file.watch(source::onFileChanged);
             return source;
         } catch (RuntimeException e) {
             source.close();
@@ -85,51 +85,55 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
         }
     }
 
-    /** The source of any name. Only a file may have embedded nodes, because other machines read a store. */
-    static TopologySource named(String name) {
-        if (ClusterAddress.isName(name)) {
+    /**
+     * Opens a file, store or Redis Cluster. Only files support embedded nodes, because stores are shared with other
+     * machines.
+     */
+    static TopologySource openByName(String name) {
+        if (ClusterAddress.isClusterUri(name)) {
             return ClusterSource.open(name);
         }
         return Stores.isFile(name)
                 ? open(Path.of(name))
                 : RouterSources.builder(name)
-                        .check(EmbeddingSource::requireShared)
+                        .check(EmbeddingSource::requireValidForSharedStore)
                         .open();
     }
 
-    private static void requireShared(Revision revision) {
-        if (EmbeddedServers.areWantedBy(revision.topology())) {
+    private static void requireValidForSharedStore(Revision revision) {
+        if (EmbeddedServers.hasPlaceholders(revision.topology())) {
             throw new IllegalArgumentException(
-                    "the address embedded works only in a file: give each node a redis://HOST:PORT");
+                    "the address embedded is supported only in a topology file: give each node an"
+                            + " address such as redis://HOST:PORT");
         }
         Fleet.requireServable(revision);
     }
 
-    /** The process id of the node's server, if this source started it. */
+    /** Returns the process id of the node's server, if this source started it. */
     OptionalLong pid(Node node) {
         return servers.pid(node);
     }
 
-    /** Whether a source has started the server of any of its nodes. */
+    /** Returns whether the source started a server for any of its nodes. */
     static boolean hasServers(TopologySource source) {
-        return source instanceof EmbeddingSource own
-                && source.current().topology().nodes().stream().anyMatch(own.servers::has);
+        return source instanceof EmbeddingSource embedding
+                && source.current().topology().nodes().stream().anyMatch(embedding.servers::manages);
     }
 
-    private void found(Revision revision) {
-        servers.keep(revision);
-        if (EmbeddedServers.areWantedBy(revision.topology())) {
-            // The file's thread calls this, and it must not wait for a proposal.
-            new Thread(this::embedOrReport, "clockwise-embedded").start();
+    private void onFileChanged(Revision revision) {
+        servers.retainReferenced(revision);
+        if (EmbeddedServers.hasPlaceholders(revision.topology())) {
+            // This runs on the file watcher's thread, which must not block on a write to the file.
+            new Thread(this::startServersOrReportError, "clockwise-embedded").start();
         } else {
             served.adopt(revision);
             served.tell();
         }
     }
 
-    private void embedOrReport() {
+    private void startServersOrReportError() {
         try {
-            var unused = embed(false, null); // The file reports the result, as it reports any change.
+            var unused = startServers(false, null); // The file watcher delivers the resulting revision.
         } catch (RuntimeException e) {
             served.fail(e);
             served.tell();
@@ -137,60 +141,67 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     /**
-     * Replaces each word in the file by an address, and gives the topology that has no word left.
+     * Starts a server for each placeholder, writes the addresses to the file, and returns the resulting revision.
      *
-     * @param first whether nothing was served yet, so that all embedded servers are empty
+     * @param isStartup whether this is the first call, when all embedded servers are still empty
      */
-    private synchronized Revision embed(boolean first, @Nullable ReplicasOption asked) {
+    private synchronized Revision startServers(boolean isStartup, @Nullable ReplicasOption replicas) {
         Topology running = served.current().topology();
-        Revision now = file.current();
+        Revision current = file.current();
         try {
-            if (asked != null) {
-                asked.requireFits(now.topology());
+            if (replicas != null) {
+                replicas.validate(current.topology());
             }
-            while (!closed && EmbeddedServers.areWantedBy(now.topology())) {
-                running = servers.withAddresses(now.topology(), running);
-                openDesk();
-                replace(now, first ? firstRevision(now, running, asked) : now.then(running));
-                now = file.current();
+            while (!closed && EmbeddedServers.hasPlaceholders(current.topology())) {
+                running = servers.withAddresses(current.topology(), running);
+                openProvisioningSocket();
+                replace(current, isStartup ? firstRevision(current, running, replicas) : current.then(running));
+                current = file.current();
             }
-            return now;
+            return current;
         } catch (IOException e) {
-            throw new DocumentException(path.toString(), "embedded nodes got no server: " + e.getMessage(), e);
+            throw new DocumentException(path.toString(), "could not start the embedded servers: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while servers for " + path + " were started", e);
+            throw new IllegalStateException("interrupted while starting the servers for " + path, e);
         }
     }
 
-    /** A section in the file describes servers that have ended. It is replaced only if no node can have kept a key. */
-    private Revision firstRevision(Revision found, Topology running, @Nullable ReplicasOption asked)
+    /**
+     * Returns the revision to serve at startup. An existing replication section refers to servers of an earlier run; it
+     * is reset only if all nodes are new and therefore empty.
+     */
+    private Revision firstRevision(Revision stored, Topology running, @Nullable ReplicasOption replicas)
             throws IOException {
-        Topology wanted = asked == null ? running : running.withReplicas(asked.count());
-        boolean wasReplicated = found.storedReplicas() > 1;
+        Topology target = replicas == null ? running : running.withReplicas(replicas.count());
+        boolean wasReplicated = stored.storedReplicas() > 1;
         boolean allEmpty =
-                found.topology().nodes().stream().filter(Node::isActive).allMatch(EmbeddedServers::wants);
-        if (!allEmpty || wanted.replicas() == 1 || (asked == null && !wasReplicated)) {
-            return found.then(running);
+                stored.topology().nodes().stream().filter(Node::isActive).allMatch(EmbeddedServers::isPlaceholder);
+        if (!allEmpty || target.replicas() == 1 || (replicas == null && !wasReplicated)) {
+            return stored.then(running);
         }
         if (wasReplicated) {
-            LOG.info("{} is replicated, and its embedded servers are new: replication begins anew, without keys", path);
+            LOG.info("{} is replicated and all its embedded servers are new: replication restarts with no keys", path);
         }
-        return EmptyServers.replicated(found.then(wanted));
+        return ReplicationBootstrap.initialize(stored.then(target));
     }
 
     private void restartLater(String address) {
-        CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS).execute(() -> restart(address));
+        CompletableFuture.delayedExecutor(RESTART_DELAY_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> restart(address));
     }
 
-    /** Without replication an empty server would hide the loss of its keys, so it stays dead. */
+    /**
+     * Restarts a dead server if the topology is replicated. Without replication, an empty replacement would hide the
+     * data loss.
+     */
     private synchronized void restart(String address) {
-        Revision now = served.current();
-        Node node = now.topology().nodes().stream()
-                .filter(each -> address.equals(each.address()))
+        Revision current = served.current();
+        Node node = current.topology().nodes().stream()
+                .filter(candidate -> address.equals(candidate.address()))
                 .findFirst()
                 .orElse(null);
-        if (closed || node == null || now.storedReplicas() == 1) {
+        if (closed || node == null || current.storedReplicas() == 1) {
             return;
         }
         try {
@@ -202,7 +213,8 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "the embedded server of node {} did not restart ({}): up keeps trying; for another port, set its address to embedded",
+                    "could not restart the embedded server of node {} ({}): retrying; to use another"
+                            + " port, set the node's address to embedded",
                     node.quotedId(),
                     e.getMessage());
             restartLater(address);
@@ -211,10 +223,10 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
         }
     }
 
-    private void openDesk() {
+    private void openProvisioningSocket() {
         try {
-            if (desk == null) {
-                desk = new ServerDesk(path, this);
+            if (provisioningSocket == null) {
+                provisioningSocket = new ProvisioningSocket(path, this);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -226,33 +238,39 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     @Override
     public synchronized String reserve() throws IOException, InterruptedException {
         if (closed) {
-            throw new IOException("up has ended");
+            throw new IOException("clockwise up has stopped");
         }
         return servers.reserve(file.current());
     }
 
     @Override
     public synchronized void release(String address) {
-        if (file.refresh()) { // in doubt the server runs on
+        if (file.refresh()) { // if the file cannot be read, keep the server running
             servers.release(address, file.current());
         }
     }
 
-    /** Compare-and-set. If somebody else was faster, {@code file} has their topology afterwards. */
+    /**
+     * Writes a revision using compare-and-set. On a conflict, returns normally and {@code file} holds the competing
+     * revision.
+     */
     private void replace(Revision before, Revision next) throws IOException {
         FileStore.refuseConfigMap(path);
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
-            throw new IOException(
-                    "up must write their addresses to the file: make it and its folder writable, or serve a copy");
+            throw new IOException("their addresses must be written to the topology file: make the file and its"
+                    + " directory writable, or serve a copy");
         }
-        Path copy = CommentedCopy.of(path, before.version());
+        Path copy = CommentBackup.create(path, before.version());
         try {
             file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED)
                     .toCompletableFuture()
                     .join();
             if (copy != null) {
                 LOG.info(
-                        "{} was rewritten for its embedded nodes, without comments; the old text is in {}", path, copy);
+                        "wrote the embedded node addresses to {}, which removed its comments; the"
+                                + " previous file is saved as {}",
+                        path,
+                        copy);
             }
         } catch (CompletionException e) {
             if (copy != null) {
@@ -303,14 +321,14 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     @Override
     public Subscription watch(Listener listener) {
         Subscription topologies = served.watch(listener);
-        Subscription problems = file.watch(new ProblemsOnly(listener));
+        Subscription problems = file.watch(new ErrorForwarder(listener));
         return () -> {
             topologies.close();
             problems.close();
         };
     }
 
-    private record ProblemsOnly(Listener listener) implements Listener {
+    private record ErrorForwarder(Listener listener) implements Listener {
         @Override
         public void onRevision(Revision revision) {}
 
@@ -332,19 +350,19 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     @Override
-    @SuppressWarnings("try") // the desk is only to be closed
+    @SuppressWarnings("try") // the socket is a resource only so that it gets closed
     public synchronized void close() {
         closed = true;
         served.close();
         try (servers;
                 file;
-                ServerDesk unused = desk) {
-            for (Revision now = file.current(); servers.areNamedBy(now); now = file.current()) {
-                replace(now, now.then(servers.withWords(now.topology())));
+                ProvisioningSocket unused = provisioningSocket) {
+            for (Revision current = file.current(); servers.isAnyReferencedBy(current); current = file.current()) {
+                replace(current, current.then(servers.withPlaceholders(current.topology())));
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{} still names servers that have ended ({}): set their addresses to embedded again",
+                    "{} still refers to stopped servers ({}): set their addresses back to embedded",
                     path,
                     e.getMessage());
         }

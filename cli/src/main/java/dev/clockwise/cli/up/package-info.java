@@ -1,10 +1,10 @@
 /**
- * The verb {@code up}, which starts the router of the module {@code server}. {@code UpCommand} serves one topology: a file,
- * nodes given inline ({@code FixedTopologySource}) or a demo ({@code DemoTopology}). {@code ServedDocument} serves the
- * clusters of {@code -c FILE}. {@code PageAddress} reports where the page is. {@code Traffic} is a client for demos.
- * {@code EmbeddingSource} reads every topology file, and gives one of {@code EmbeddedServers} to each node that wants it.
- * A move orders its servers by a {@code ServerOrder}, at the {@code ServerDesk}. {@code ReplicasOption} checks
- * {@code --replicas}.
+ * The {@code up} subcommand, which starts the router implemented in the {@code server} module. {@code UpCommand} serves
+ * a single topology, and {@code ServerDocumentRunner} serves a configuration file given with {@code -c}.
+ *
+ * <p>The remaining classes support demos. {@code EmbeddingSource} reads a topology file and uses
+ * {@code EmbeddedServers} to start local Redis servers for its nodes. A move requests more servers through
+ * {@code ProvisioningClient} and {@code ProvisioningSocket}. {@code DemoTraffic} generates load.
  */
 @NullMarked
 package dev.clockwise.cli.up;

@@ -26,7 +26,7 @@ class AddressCheckTest {
         return Dialects.named(name).orElseThrow().rule();
     }
 
-    private static List<Finding> of(PlacementRule rule, Node... nodes) {
+    private static List<CheckFinding> of(PlacementRule rule, Node... nodes) {
         return Inputs.of(Placement.of(Topology.of(rule, nodes))).findings(CHECK);
     }
 
@@ -42,20 +42,20 @@ class AddressCheckTest {
                 "mcrouter-rendezvous",
                 "envoy-ring-hash"
             })
-    void idsAreHashedThoughAddressesAreMeant(String name) {
-        Finding finding = of(dialect(name), ONE, TWO, THREE).get(0);
+    void reportsIdsHashedInsteadOfAddresses(String name) {
+        CheckFinding finding = of(dialect(name), ONE, TWO, THREE).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.ADDRESSES_NOT_HASHED);
-        assertThat(finding.figure()).isBetween(0.4, 0.9);
-        assertThat(finding.found())
+        assertThat(finding.value()).isBetween(0.4, 0.9);
+        assertThat(finding.description())
                 .startsWith(name + " hashes the id of 3 nodes: if clients hash the address, ")
-                .matches(".* % of keys have another owner \\((exact|counted)\\)");
+                .matches(".* % of keys have a different owner \\((exact|counted)\\)");
         assertThat(finding.remedy())
-                .isEqualTo("set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the others; accept it"
-                        + " if clients hash the ids");
+                .isEqualTo("set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the other nodes; accept"
+                        + " this finding if clients hash the ids");
     }
 
     @Test
-    void nothingIsFoundWhereWhatIsMeantIsSaid() {
+    void noFindingIfHashedStringIsExplicit() {
         PlacementRule ketama = dialect("libmemcached-ketama");
         assertThat(of(ketama, server(ONE), server(TWO)))
                 .as("the server is named")
@@ -79,7 +79,7 @@ class AddressCheckTest {
     }
 
     @Test
-    void aSchemeIsNoPartOfTheServer() {
+    void schemeIsStrippedFromServer() {
         Node node = Node.of("c1").withAddress("redis://10.0.0.1:6379");
         assertThat(of(dialect("libmemcached-ketama"), node, server(TWO)).get(0).remedy())
                 .startsWith("set server: \"10.0.0.1:6379\" on node");

@@ -29,47 +29,48 @@ class HashCheckTest {
     }
 
     @Test
-    void pointsThatCollideByChanceAreExpected() {
-        Finding finding =
+    void reportsExpectedPointCollisions() {
+        CheckFinding finding =
                 Inputs.of(ring(2, 160), Inputs.ids("n", 4)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
-        assertThat(finding.figure()).isEqualTo(640.0 * 639 / 2 / 65536);
-        assertThat(finding.found())
+        assertThat(finding.value()).isEqualTo(640.0 * 639 / 2 / 65536);
+        assertThat(finding.description())
                 .isEqualTo("640 points on 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions are expected");
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 4)).names(CHECK)).isEmpty();
         // 1,000 nodes of 160 points in 32 bits collide about three times.
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 1000))
                         .findings(CHECK)
                         .get(0)
-                        .figure())
+                        .value())
                 .isCloseTo(2.98, within(0.01));
     }
 
     @Test
     void fewValuesMakeSharesCoarse() {
         ModuloRule hundred = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100)));
-        Finding finding = Inputs.of(hundred, "a", "b", "c").findings(CHECK).get(0);
+        CheckFinding finding = Inputs.of(hundred, "a", "b", "c").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
-        assertThat(finding.figure()).isEqualTo(33);
-        assertThat(finding.found()).startsWith("the smallest node gets only 33 of 100 hash values");
+        assertThat(finding.value()).isEqualTo(33);
+        assertThat(finding.description()).startsWith("the smallest node gets only 33 of 100 hash values");
         ModuloRule tenThousand = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(10_000)));
         assertThat(Inputs.of(tenThousand, "a", "b", "c").names(CHECK)).isEmpty();
         assertThat(Inputs.of(tenThousand, "a", "b", "c=0.001").names(CHECK)).containsExactly(FindingName.NARROW_HASH);
     }
 
     @Test
-    void fewValuesLeaveMoreToChanceWhereEachFallsByItself() {
+    void randomAssignmentNeedsMoreHashValues() {
         RendezvousRule crc = new RendezvousRule(PositionHash.of(HashFunction.CRC16, Space.bits(14)));
-        Finding finding = Inputs.of(crc, "a", "b", "c", "d").findings(CHECK).get(0);
-        assertThat(finding.figure()).isEqualTo(4096);
-        assertThat(finding.found()).startsWith("the smallest node gets only 4,096 of 16384 hash values");
+        CheckFinding finding =
+                Inputs.of(crc, "a", "b", "c", "d").findings(CHECK).get(0);
+        assertThat(finding.value()).isEqualTo(4096);
+        assertThat(finding.description()).startsWith("the smallest node gets only 4,096 of 16384 hash values");
         assertThat(Inputs.of(crc, "a").names(CHECK)).isEmpty();
     }
 
     @Test
-    void aHashMayReachOnlyAPartOfTheRing() {
+    void reportsHashThatCoversOnlyPartOfTheRing() {
         PlacementRule crc = Dialects.named("twemproxy-ketama").orElseThrow().rule(Map.of("hash", "crc32"));
-        Finding finding = Inputs.of(crc, "a", "b", "c").findings(CHECK).get(0);
+        CheckFinding finding = Inputs.of(crc, "a", "b", "c").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         assertThat(finding.remedy()).startsWith("use a key hash that is as wide as the ring, in every client");
     }
@@ -90,7 +91,7 @@ class HashCheckTest {
     }
 
     private static String narrow(PlacementRule rule, int nodes) {
-        Finding finding =
+        CheckFinding finding =
                 Inputs.of(rule, Inputs.ids("n", nodes)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         return finding.remedy();
@@ -114,8 +115,8 @@ class HashCheckTest {
     }
 
     @Test
-    void theRemedyForAWholeHashIsAWeight() {
-        Finding finding = Inputs.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
+    void remedyForWideHashIsToRaiseWeight() {
+        CheckFinding finding = Inputs.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
                 .findings(CHECK)
                 .get(0);
         assertThat(finding.remedy()).isEqualTo("raise the smallest weight, or drain its node with weight 0");

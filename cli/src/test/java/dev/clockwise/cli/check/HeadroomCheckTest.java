@@ -16,17 +16,19 @@ class HeadroomCheckTest {
 
     /** The node whose loss is worst is not always the largest: each is lost in turn. */
     @Test
-    void theFullestNodeAfterTheWorstLoss() {
+    void reportsFullestNodeAfterWorstFailure() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=3", "b", "c", "d=2").utilization("0.8");
-        Finding finding = inputs.findings(CHECK).get(0);
+        CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_HEADROOM);
         double fullest = 0;
         for (String lost : List.of("a", "b", "c", "d")) {
             fullest = Math.max(fullest, fullest(inputs.input(), lost, 0.8));
         }
-        assertThat(finding.figure()).isCloseTo(fullest, within(1e-12));
-        assertThat(finding.found()).startsWith("when \"a\" fails, node \"").endsWith("; 4 of 4 losses were tried");
-        assertThat(finding.limit()).isEqualTo("100 %, with nodes 80 % full now (--utilization)");
+        assertThat(finding.value()).isCloseTo(fullest, within(1e-12));
+        assertThat(finding.description())
+                .startsWith("when \"a\" fails, node \"")
+                .endsWith("; 4 of 4 node failures were simulated");
+        assertThat(finding.limit()).isEqualTo("100 %, given a current utilization of 80 % (--utilization)");
     }
 
     private static double fullest(CheckInput input, String lost, double used) {
@@ -49,25 +51,27 @@ class HeadroomCheckTest {
     void aLossOfASmallNodeCanBeTheWorst() {
         String[] stores = {"store-a1", "store-a2", "store-b1", "store-b2", "store-c1", "store-c2"};
         Inputs inputs = Inputs.of(RingRule.NATIVE, stores).utilization("0.73");
-        Finding finding = inputs.findings(CHECK).get(0);
-        assertThat(finding.found()).startsWith("when \"store-c2\" fails, node ").contains(" is 104.2 % full (exact)");
+        CheckFinding finding = inputs.findings(CHECK).get(0);
+        assertThat(finding.description())
+                .startsWith("when \"store-c2\" fails, node ")
+                .contains(" is 104.2 % full (exact)");
         for (String store : stores) {
             assertThat(fullest(inputs.input(), store, 0.73))
-                    .isLessThanOrEqualTo(Objects.requireNonNull(finding.figure()) + 1e-12);
+                    .isLessThanOrEqualTo(Objects.requireNonNull(finding.value()) + 1e-12);
         }
         assertThat(inputs.input().fullest().node().id()).isNotEqualTo("store-c2");
     }
 
     @Test
-    void ofManyNodesTheWorstLossesAreFound() {
+    void findsWorstFailureAmongManyNodes() {
         Inputs inputs = Inputs.of(RingRule.ofPoints(3), Inputs.ids("n", 120));
-        Finding finding = inputs.findings(CHECK).get(0);
-        assertThat(finding.found()).endsWith("; 120 of 120 losses were tried");
+        CheckFinding finding = inputs.findings(CHECK).get(0);
+        assertThat(finding.description()).endsWith("; 120 of 120 node failures were simulated");
         double fullest = 0;
         for (String id : Inputs.ids("n", 120)) {
             fullest = Math.max(fullest, fullest(inputs.input(), id, 0.7));
         }
-        assertThat(finding.figure()).isCloseTo(fullest, within(1e-9));
+        assertThat(finding.value()).isCloseTo(fullest, within(1e-9));
     }
 
     @Test
@@ -77,61 +81,62 @@ class HeadroomCheckTest {
         assertThat(Inputs.of(RendezvousRule.NATIVE, nodes)
                         .findings(CHECK)
                         .get(0)
-                        .found())
+                        .description())
                 .startsWith("when \"n21\" fails")
-                .endsWith("; 8 of 40 losses were tried");
+                .endsWith("; 8 of 40 node failures were simulated");
     }
 
     /** Keys that divide evenly are no remedy where even they do not fit. */
     @Test
-    void evenKeysAreARemedyOnlyWhereTheyDo() {
-        Finding three =
+    void suggestsBetterBalanceOnlyIfItHelps() {
+        CheckFinding three =
                 Inputs.of(RingRule.NATIVE, "a", "b", "c").findings(CHECK).get(0);
-        assertThat(three.remedy()).isEqualTo("run the nodes at most 64 % full, or add nodes");
-        Finding six = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
+        assertThat(three.remedy()).isEqualTo("keep utilization at or below 64 %, or add nodes");
+        CheckFinding six = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
                 .findings(CHECK)
                 .get(0);
-        assertThat(six.remedy()).endsWith(", or add nodes, or divide the keys more evenly");
+        assertThat(six.remedy()).endsWith(", or add nodes, or distribute the keys more evenly");
     }
 
     /** What the remedy says does, and a per cent more would not. */
     @Test
-    void theRemedyNamesTheUtilizationThatWouldDo() {
+    void remedyGivesSafeUtilization() {
         Inputs inputs = Inputs.of(RendezvousRule.NATIVE, "a", "b", "c").utilization("0.7");
-        Finding finding = inputs.findings(CHECK).get(0);
-        assertThat(finding.figure()).isCloseTo(1.05, within(1e-9));
-        assertThat(finding.remedy()).startsWith("run the nodes at most 66 % full");
+        CheckFinding finding = inputs.findings(CHECK).get(0);
+        assertThat(finding.value()).isCloseTo(1.05, within(1e-9));
+        assertThat(finding.remedy()).startsWith("keep utilization at or below 66 %");
         assertThat(inputs.utilization("0.66").names(CHECK)).isEmpty();
         assertThat(inputs.utilization("0.67").names(CHECK)).containsExactly(FindingName.NO_HEADROOM);
     }
 
     @Test
-    void theOnlyNodeHasNoHeir() {
-        Finding finding = Inputs.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
-        assertThat(finding.figure()).isNull();
-        assertThat(finding.found()).contains("\"a\" is the only active node");
+    void singleNodeHasNoHeadroom() {
+        CheckFinding finding =
+                Inputs.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
+        assertThat(finding.value()).isNull();
+        assertThat(finding.description()).contains("\"a\" is the only active node");
         assertThat(Inputs.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
     }
 
     /** Of two nodes that take 1 and 2, the loss of the second is the worse: all load on what can take a third of it. */
     @Test
-    void whereSizesAreKnownTheStrongestIsLostToo() {
+    void simulatesFailureOfLargestCapacityNode() {
         for (String[] ids : new String[][] {{"a", "b"}, {"x", "node-2"}, {"10.0.0.1:80", "node-2"}}) {
             Inputs inputs = Inputs.of(RingRule.NATIVE, ids).sizes(ids[1] + "=2").utilization("0.7");
-            Finding finding = inputs.findings(CHECK).get(0);
-            assertThat(finding.figure()).isCloseTo(2.1, within(1e-12));
-            assertThat(finding.found()).startsWith("when \"" + ids[1] + "\" fails, node \"" + ids[0] + "\"");
-            assertThat(finding.remedy()).startsWith("run the nodes at most 33 % full");
+            CheckFinding finding = inputs.findings(CHECK).get(0);
+            assertThat(finding.value()).isCloseTo(2.1, within(1e-12));
+            assertThat(finding.description()).startsWith("if \"" + ids[1] + "\" fails, node \"" + ids[0] + "\"");
+            assertThat(finding.remedy()).startsWith("keep utilization at or below 33 %");
         }
     }
 
     @Test
-    void noUtilizationHelpsATinyHeir() {
-        Finding finding = Inputs.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
+    void noUtilizationIsSuggestedForTinySuccessor() {
+        CheckFinding finding = Inputs.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
                 .utilization("0.7")
                 .findings(CHECK)
                 .get(0);
-        assertThat(finding.figure()).isCloseTo(7e17, within(1e6));
+        assertThat(finding.value()).isCloseTo(7e17, within(1e6));
         assertThat(finding.remedy()).isEqualTo("add nodes as large as \"b\"");
     }
 }

@@ -61,7 +61,7 @@ class IdCheckTest {
     }
 
     @Test
-    void anIdThatIsTheAddressIsOne() {
+    void idEqualToAddressIsReported() {
         Node node = Node.of("cache").withAddress("cache");
         Placement placement = Placement.ring(node, Node.of("b"));
         assertThat(Inputs.of(placement).names(CHECK)).containsExactly(FindingName.IDS_LIKE_ADDRESSES);
@@ -72,13 +72,13 @@ class IdCheckTest {
 
     /** 8 nodes of which one changes its address: twice an eighth, less what falls to the renamed node again. */
     @Test
-    void theFigureIsWhatARenamingMoves() {
+    void findingValueIsShareMovedByRename() {
         String[] ids = new String[8];
         for (int i = 0; i < 8; i++) {
             ids[i] = "10.0.0." + (i + 1) + ":11211";
         }
         Inputs inputs = Inputs.of(RingRule.NATIVE, ids);
-        Finding finding = inputs.findings(CHECK).get(0);
+        CheckFinding finding = inputs.findings(CHECK).get(0);
         Placement before = inputs.input().placement();
         String old = inputs.input().active().stream()
                 .max(Comparator.comparing(Balance.NodeShare::share))
@@ -91,26 +91,27 @@ class IdCheckTest {
                 .mapToDouble(flow -> flow.share().toDouble())
                 .sum();
         assertThat(stays).isGreaterThan(0);
-        assertThat(finding.figure()).isCloseTo(movement.moved().toDouble() - stays, within(1e-12));
-        assertThat(finding.figure()).isBetween(0.2, 0.3);
-        assertThat(finding.found()).startsWith("8 ids look like an address: if \"" + old + "\" gets a new one, ");
+        assertThat(finding.value()).isCloseTo(movement.moved().toDouble() - stays, within(1e-12));
+        assertThat(finding.value()).isBetween(0.2, 0.3);
+        assertThat(finding.description())
+                .startsWith("8 ids look like an address: if the address of \"" + old + "\" changes, ");
     }
 
     @Test
-    void expectedWhereOnlyOddsAreKnown() {
-        Finding finding = Inputs.of(RendezvousRule.NATIVE, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
+    void usesExpectedMovementIfExactIsUnavailable() {
+        CheckFinding finding = Inputs.of(RendezvousRule.NATIVE, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
                 .findings(CHECK)
                 .get(0);
         // One of five draws is the old id's, one the new id's: the best of all in 2 of 5 keys, and both the best in 1
         // of 10.
-        assertThat(finding.figure()).isCloseTo(0.3, within(1e-12));
-        assertThat(finding.found()).endsWith("(expected)");
+        assertThat(finding.value()).isCloseTo(0.3, within(1e-12));
+        assertThat(finding.description()).endsWith("(expected)");
     }
 
     @Test
-    void idsThatOnlyCountAreFound() {
+    void consecutiveNumericIdsAreReported() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, Inputs.ids("", 12));
-        Finding finding = inputs.findings(CHECK).get(0);
+        CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.IDS_LIKE_POSITIONS);
         Placement before = inputs.input().placement();
         Placement after = Placement.of(before.topology().minus("12"));
@@ -119,18 +120,18 @@ class IdCheckTest {
                 .map(Flow::share)
                 .mapToDouble(share -> share.toDouble())
                 .sum();
-        assertThat(finding.figure()).isCloseTo(1 - stays, within(1e-12));
-        assertThat(finding.found()).startsWith("ids only count from 1 to 12: if node \"1\" leaves");
+        assertThat(finding.value()).isCloseTo(1 - stays, within(1e-12));
+        assertThat(finding.description()).startsWith("the ids are the numbers 1 to 12: if node \"1\" leaves");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0 1 3", "2 3 4", "17 4211", "0 1 2a", "node-0 node-1 node-2", "00 01 02", "0"})
-    void idsThatAreNoPlacesInAList(String ids) {
+    void nonIndexIdsAreAccepted(String ids) {
         assertThat(Inputs.of(RingRule.NATIVE, ids.split(" ", -1)).names(CHECK)).isEmpty();
     }
 
     @Test
-    void idsDoNotMatterWhereTheDocumentSaysWhoOwnsWhat() {
+    void idsAreIgnoredWithExplicitPoints() {
         List<Node> nodes = List.of(
                 Node.of("10.0.0.1").withPoints(List.of(Position.of(1))),
                 Node.of("10.0.0.2").withPoints(List.of(Position.of(1L << 63))));

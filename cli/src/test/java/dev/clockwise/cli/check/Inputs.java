@@ -22,7 +22,7 @@ final class Inputs {
     private String utilization = "0.7";
     private Map<String, BigDecimal> sizes = Map.of();
     private Map<String, BigDecimal> load = Map.of();
-    private @Nullable KeyReport keys;
+    private @Nullable AccessLogReport keys;
 
     private Inputs(Placement placement) {
         this.placement = placement;
@@ -78,7 +78,7 @@ final class Inputs {
 
     /** Accesses: each text once for each of its accesses. */
     Inputs accesses(Iterable<String> accesses) {
-        KeyCounter survey = new KeyCounter(placement);
+        AccessLogAnalyzer survey = new AccessLogAnalyzer(placement);
         for (String access : accesses) {
             byte[] bytes = access.getBytes(StandardCharsets.UTF_8);
             survey.add(bytes, 0, bytes.length);
@@ -110,12 +110,12 @@ final class Inputs {
     }
 
     /** What a check finds. */
-    List<Finding> findings(Check check) {
+    List<CheckFinding> findings(Check check) {
         return check.findings(input());
     }
 
     /** The names of what a check finds. */
     List<FindingName> names(Check check) {
-        return findings(check).stream().map(Finding::name).toList();
+        return findings(check).stream().map(CheckFinding::name).toList();
     }
 }

@@ -37,10 +37,11 @@ class KeyCheckTest {
     }
 
     @Test
-    void withoutKeysItSaysHowToMeasure() {
-        Finding finding = Inputs.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0);
+    void missingKeysFindingExplainsHowToMeasure() {
+        CheckFinding finding =
+                Inputs.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_HOT_KEY_STRATEGY);
-        assertThat(finding.figure()).isNull();
+        assertThat(finding.value()).isNull();
         assertThat(finding.remedy()).startsWith("run clockwise check -t t.yaml --keys FILE");
     }
 
@@ -48,13 +49,13 @@ class KeyCheckTest {
     void aHotKeyIsWeighedAgainstItsNode() {
         // 1,000 of 10,000 accesses: 10 %, where a node of four should take 25 %
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a", "b", "c", "d").accesses(keys(9000, "hot", 1000));
-        Finding finding = inputs.findings(CHECK).get(0);
+        CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.HOT_KEY);
-        assertThat(finding.figure()).isCloseTo(0.4, within(1e-12));
+        assertThat(finding.value()).isCloseTo(0.4, within(1e-12));
         String owner = inputs.input().placement().owner("hot").id();
-        assertThat(finding.found())
-                .isEqualTo("one key takes 10.0 % of accesses, 0.400 of what its node \"" + owner
-                        + "\" should take in all (25.0 %)");
+        assertThat(finding.description())
+                .isEqualTo("one key takes 10.0 % of accesses, 0.400 times the target load of its node \"" + owner
+                        + "\" (25.0 %)");
         assertThat(inputs.wanted("1.5").names(CHECK)).isEmpty();
         assertThat(Inputs.of(SlotsRule.NATIVE, "a", "b", "c", "d")
                         .accesses(keys(9500, "cool", 500))
@@ -63,14 +64,13 @@ class KeyCheckTest {
     }
 
     @Test
-    void oneCopyIsNotReadFromAll() {
+    void replicaReadsAreNotSuggestedForOneCopy() {
         Inputs one = Inputs.of(SlotsRule.NATIVE, "a", "b").accesses(keys(90, "hot", 100));
         assertThat(one.findings(CHECK).get(0).remedy())
-                .isEqualTo(
-                        "keep the key in a near cache of the clients, or divide it into sub-keys; weights and points do"
-                                + " not help");
+                .isEqualTo("cache the key in a client-side near cache, or split it into several keys;"
+                        + " weights and points do not help");
         Inputs two = Inputs.of(SlotsRule.NATIVE, "a", "b").replicas(2).accesses(keys(90, "hot", 100));
-        assertThat(two.findings(CHECK).get(0).remedy()).contains(", read it from all copies, or divide it");
+        assertThat(two.findings(CHECK).get(0).remedy()).contains(", read it from all replicas, or split it");
     }
 
     /** Three tags, one on each master: no node is uneven, and yet none of them can be divided. */
@@ -84,18 +84,18 @@ class KeyCheckTest {
                 List.of(master("redis-1", 0, 5461), master("redis-2", 5461, 10_923), master("redis-3", 10_923, 16_384));
         Inputs inputs = Inputs.of(Placement.of(Topology.of(SlotTableRule.REDIS_CLUSTER, masters)))
                 .accesses(accesses);
-        List<Finding> findings = inputs.findings(CHECK);
-        assertThat(findings).extracting(Finding::name).containsExactly(FindingName.HOT_KEY);
-        assertThat(findings.get(0).figure()).isCloseTo(1, within(0.001));
-        assertThat(findings.get(0).found())
-                .startsWith("the keys of one hash tag take 33.3 % of accesses, 1.000 of what their node \"redis-");
-        assertThat(findings.get(0).remedy()).contains("or divide them among several hash tags");
-        KeyReport report = Objects.requireNonNull(inputs.input().keys());
+        List<CheckFinding> findings = inputs.findings(CHECK);
+        assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.HOT_KEY);
+        assertThat(findings.get(0).value()).isCloseTo(1, within(0.001));
+        assertThat(findings.get(0).description())
+                .startsWith("the keys of one hash tag take 33.3 % of accesses, 1.000 times the target load of their"
+                        + " node \"redis-");
+        assertThat(findings.get(0).remedy()).contains("or split them across several hash tags");
+        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(report.distinct()).isCloseTo(30_000, within(500L));
         assertThat(report.distinctParts()).isEqualTo(3);
-        assertThat(report.chance()).isCloseTo(3, within(0.001));
-        assertThat(report.verdict())
-                .startsWith("keys: one hash tag alone takes 1.000 of what its node should take in all. ");
+        assertThat(report.randomSkewBound()).isCloseTo(3, within(0.001));
+        assertThat(report.verdict()).startsWith("keys: one hash tag alone takes 1.000 times its node's target load. ");
     }
 
     private static Node master(String id, int from, int to) {
@@ -105,27 +105,28 @@ class KeyCheckTest {
 
     /** Where a single key has all accesses of its tag, or has none, it is a key. */
     @Test
-    void aHotKeyIsOneWithHashTagsToo() {
+    void singleHotKeyIsDetectedWithHashTags() {
         RingRule tagged = RingRule.NATIVE.withTag(HashTag.BRACES);
         for (String hot : List.of("hot", "{hot}:1")) {
-            Finding finding = Inputs.of(tagged, "a", "b")
+            CheckFinding finding = Inputs.of(tagged, "a", "b")
                     .accesses(keys(90, hot, 100))
                     .findings(CHECK)
                     .get(0);
-            assertThat(finding.found()).startsWith("one key takes 52.6 % of accesses");
+            assertThat(finding.description()).startsWith("one key takes 52.6 % of accesses");
         }
     }
 
     /** A file with one key: it is all its node should take six times over, and the figures say so. */
     @Test
-    void aSingleKeyIsItsOwnCause() {
+    void singleKeyIsReportedAsCauseOfSkew() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
-        KeyReport report = Objects.requireNonNull(inputs.input().keys());
+        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(report.verdict())
-                .isEqualTo("keys: one key alone takes 6.000 of what its node should take in all. Accesses have max/mean"
-                        + " 6.000; the ring alone gives 1.098, chance alone at most 6.000, both at most 6.000");
-        assertThat(inputs.findings(CHECK).get(1).found())
-                .isEqualTo("the accesses have max/mean 6.000, the shares only 1.098");
+                .isEqualTo("keys: one key alone takes 6.000 times its node's target load. Accesses have max/mean"
+                        + " 6.000; the placement alone explains 1.098, chance alone up to 6.000, and both together"
+                        + " up to 6.000");
+        assertThat(inputs.findings(CHECK).get(1).description())
+                .isEqualTo("max/mean is 6.000 for the accesses, but only 1.098 for the node shares");
     }
 
     @Test
@@ -135,23 +136,23 @@ class KeyCheckTest {
             accesses.addAll(Collections.nCopies(100, "hot-" + hot));
         }
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
-        List<Finding> findings = inputs.findings(CHECK);
-        assertThat(findings).extracting(Finding::name).containsExactly(FindingName.SKEWED_KEYS);
-        KeyReport report = Objects.requireNonNull(inputs.input().keys());
-        assertThat(findings.get(0).figure())
-                .isEqualTo(report.counted().maxOverMean().toDouble());
-        assertThat(report.cause()).isEqualTo(KeyReport.Cause.KEYS);
-        assertThat(findings.get(0).remedy()).startsWith("divide the heaviest keys");
+        List<CheckFinding> findings = inputs.findings(CHECK);
+        assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.SKEWED_KEYS);
+        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
+        assertThat(findings.get(0).value())
+                .isEqualTo(report.accessBalance().maxOverMean().toDouble());
+        assertThat(report.cause()).isEqualTo(AccessLogReport.Cause.KEYS);
+        assertThat(findings.get(0).remedy()).startsWith("split the most accessed keys");
     }
 
     @Test
-    void fewKeysAreChance() {
+    void skewOfFewKeysIsAttributedToChance() {
         List<String> accesses = new ArrayList<>();
         keys(40).forEach(key -> accesses.addAll(Collections.nCopies(3, key)));
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
-        List<Finding> findings = inputs.findings(CHECK);
-        assertThat(findings).extracting(Finding::name).containsExactly(FindingName.SKEWED_KEYS);
-        assertThat(findings.get(0).remedy()).startsWith("use more, smaller keys");
+        List<CheckFinding> findings = inputs.findings(CHECK);
+        assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.SKEWED_KEYS);
+        assertThat(findings.get(0).remedy()).startsWith("use more and smaller keys");
     }
 
     /** Where the shares are uneven, they are what is to be fixed first. */
@@ -159,6 +160,6 @@ class KeyCheckTest {
     void skewOfTheRingIsNotBlamedOnKeys() {
         Inputs inputs = Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));
         assertThat(inputs.names(CHECK)).isEmpty();
-        assertThat(inputs.names(new EvennessCheck())).containsExactly(FindingName.TOO_FEW_POINTS);
+        assertThat(inputs.names(new BalanceCheck())).containsExactly(FindingName.TOO_FEW_POINTS);
     }
 }

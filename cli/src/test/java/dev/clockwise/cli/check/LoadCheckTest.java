@@ -31,22 +31,22 @@ class LoadCheckTest {
     }
 
     @Test
-    void withoutALoadItNamesTheEpoch() {
+    void missingLoadFindingNamesTheEpoch() {
         Topology topology = Topology.of(Node.of("a"), Node.of("b")).withEpoch(41);
-        Finding finding = Inputs.of(Placement.of(topology)).findings(CHECK).get(0);
+        CheckFinding finding = Inputs.of(Placement.of(topology)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_LOAD_CHECK);
-        assertThat(finding.figure()).isEqualTo(41);
-        assertThat(finding.found()).contains("epoch 41");
+        assertThat(finding.value()).isEqualTo(41);
+        assertThat(finding.description()).contains("epoch 41");
     }
 
     @Test
     void anUnevenLoadIsFound() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c").load("a=20", "b=20", "c=10");
-        Finding finding = inputs.findings(CHECK).get(0);
+        CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.UNEVEN_LOAD);
         // b takes 40 % where a quarter is asked for
-        assertThat(finding.figure()).isCloseTo(1.6, within(1e-12));
-        assertThat(finding.found()).startsWith("max/mean 1.600 (measured): node \"b\" takes 40.0 % of the load");
+        assertThat(finding.value()).isCloseTo(1.6, within(1e-12));
+        assertThat(finding.description()).startsWith("max/mean 1.600 (measured): node \"b\" takes 40.0 % of the load");
         assertThat(inputs.load("a=20", "b=11", "c=10").names(CHECK)).isEmpty();
     }
 
@@ -90,7 +90,7 @@ class LoadCheckTest {
     }
 
     @Test
-    void weightsHaveNoSayWherePointsAreGiven() {
+    void noWeightsAreProposedWithExplicitPoints() {
         RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
@@ -122,8 +122,8 @@ class LoadCheckTest {
     @Test
     void everyActiveNodeMustBeMeasured() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b").load("a=2");
-        assertThatThrownBy(inputs::input).hasMessageContaining("no load of node \"b\"");
-        assertThat(CheckInput.share(new BigDecimal("1E+2")).toDouble()).isEqualTo(100);
+        assertThatThrownBy(inputs::input).hasMessageContaining("missing load for node \"b\"");
+        assertThat(CheckInput.toFraction(new BigDecimal("1E+2")).toDouble()).isEqualTo(100);
     }
 
     @Test
@@ -136,7 +136,7 @@ class LoadCheckTest {
     void weightsThatCannotBePlacedAreNotProposed() {
         Inputs inputs = Inputs.of(RingRule.NATIVE.withMaxPoints(400), "a", "b").load("a=1", "b=9");
         assertThat(proposed(inputs)).containsExactly("a=1", "b=1");
-        assertThat(remedy(inputs)).endsWith("this placement cannot take the weights that the load asks for");
+        assertThat(remedy(inputs)).endsWith("this placement does not support the required weights");
     }
 
     private static LoadReport report(CheckInput input) {
@@ -190,23 +190,22 @@ class LoadCheckTest {
                 Node.of("C").withPoints(List.of(Position.of(78))));
         Inputs inputs = Inputs.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
         assertThat(remedy(inputs))
-                .isEqualTo(
-                        "give node \"C\" fewer keys, or raise --balance; in this placement weights" + " move nothing");
+                .isEqualTo("give node \"C\" fewer keys, or raise --balance; this placement ignores weights");
         assertThat(report(inputs.input()).proposal()).isNull();
     }
 
     /** Within noise no weights are proposed, so that none are to be set. */
     @Test
-    void withinNoiseTheBalanceIsToBeRaised() {
+    void imbalanceWithinNoiseSuggestsRaisingLimit() {
         Inputs inputs =
                 Inputs.of(RingRule.NATIVE, "a", "b").load("a=102", "b=98").wanted("1.01");
-        assertThat(remedy(inputs)).endsWith("raise --balance; each node is within 5 % of what it should take");
+        assertThat(remedy(inputs)).endsWith("raise --balance; each node is within 5 % of its target load");
         assertThat(inputs.wanted("1.02").names(CHECK)).isEmpty();
     }
 
     @Test
     void weightsThatMoveNoKeyAreNotProposed() {
         assertThat(remedy(Inputs.of(SlotsRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
-                .endsWith("the new weights would move no key");
+                .endsWith("the new weights would not move any keys");
     }
 }

@@ -28,13 +28,13 @@ class PointsCheckTest {
             .withLabel("{id}-{i}");
 
     @Test
-    void aSharedPointNamesItsLoser() {
-        Finding finding = Inputs.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
+    void collisionNamesTheHiddenNode() {
+        CheckFinding finding = Inputs.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
                 .findings(CHECK)
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.COLLIDING_POINTS);
-        assertThat(finding.figure()).isEqualTo(1);
-        assertThat(finding.found()).isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
+        assertThat(finding.value()).isEqualTo(1);
+        assertThat(finding.description()).isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
         assertThat(Inputs.of(KETAMA, "10.0.0.1:11211", "10.0.0.2:11211").names(CHECK))
                 .isEmpty();
     }
@@ -61,10 +61,10 @@ class PointsCheckTest {
         RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100));
         Placement placement = Placement.of(
                 Topology.of(rule, List.of(node("a", 1, 2, 3), node("b", 2, 3, 4), node("c", 3, 4, 50), node("d", 90))));
-        Finding finding = Inputs.of(placement).findings(CHECK).get(0);
-        assertThat(finding.figure()).isEqualTo(4);
-        assertThat(finding.found()).endsWith("4 points: 2 of \"b\", 2 of \"c\"");
-        assertThat(finding.remedy()).isEqualTo("give each point to one node");
+        CheckFinding finding = Inputs.of(placement).findings(CHECK).get(0);
+        assertThat(finding.value()).isEqualTo(4);
+        assertThat(finding.description()).endsWith("4 points: 2 of \"b\", 2 of \"c\"");
+        assertThat(finding.remedy()).isEqualTo("assign each point to only one node");
     }
 
     private static Node node(String id, long... points) {
@@ -73,18 +73,18 @@ class PointsCheckTest {
     }
 
     @Test
-    void nearlyAllPointsThatAreAllowed() {
+    void reportsRingNearMaxPoints() {
         RingRule rule = RingRule.NATIVE.withPoints(100).withMaxPoints(400);
-        Finding finding =
+        CheckFinding finding =
                 Inputs.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
-        assertThat(finding.figure()).isEqualTo(330);
-        assertThat(finding.found()).isEqualTo("330 points of 400 allowed: joins will soon be refused");
+        assertThat(finding.value()).isEqualTo(330);
+        assertThat(finding.description()).isEqualTo("330 points of 400 allowed: adding nodes will soon fail");
         assertThat(Inputs.of(rule, "a", "b", "c", "d=0.2").names(CHECK)).isEmpty();
     }
 
     @Test
-    void muchMemory() {
+    void reportsHighMemoryUse() {
         Placement small = Placement.ring("a", "b");
         Footprint large = new Footprint(6_000_000, (64 << 20) + 1);
         Placement heavy = (Placement) Proxy.newProxyInstance(
@@ -92,9 +92,9 @@ class PointsCheckTest {
                 new Class<?>[] {Placement.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("footprint") ? large : method.invoke(small, arguments));
-        Finding finding = Inputs.of(heavy).findings(CHECK).get(0);
+        CheckFinding finding = Inputs.of(heavy).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
-        assertThat(finding.figure()).isEqualTo((64 << 20) + 1);
+        assertThat(finding.value()).isEqualTo((64 << 20) + 1);
         assertThat(Inputs.of(small).names(CHECK)).isEmpty();
     }
 }

@@ -28,15 +28,15 @@ class WeightChecksTest {
     private static final VanishingWeightCheck VANISHING = new VanishingWeightCheck();
 
     @Test
-    void equalWeightsOnUnequalMachines() {
+    void reportsEqualWeightsOnUnequalMachines() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=2");
-        Finding finding = inputs.findings(SIZES).get(0);
+        CheckFinding finding = inputs.findings(SIZES).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.EQUAL_WEIGHTS);
         List<Balance.NodeShare> nodes = inputs.input().balance().nodes();
         double b = nodes.get(1).share().toDouble() * 4;
         double c = nodes.get(2).share().toDouble() * 4;
-        assertThat(finding.figure()).isCloseTo(Math.max(b, c), within(1e-12));
-        assertThat(finding.found()).contains("node \"" + (b > c ? "b" : "c") + "\" gets ");
+        assertThat(finding.value()).isCloseTo(Math.max(b, c), within(1e-12));
+        assertThat(finding.description()).contains("node \"" + (b > c ? "b" : "c") + "\" gets ");
     }
 
     @Test
@@ -49,24 +49,24 @@ class WeightChecksTest {
     }
 
     @Test
-    void weightsThatFollowOtherSizesAreNot() {
+    void reportsWeightsNotProportionalToSizes() {
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a=2", "b", "c").sizes("b=2");
-        Finding finding = inputs.findings(SIZES).get(0);
+        CheckFinding finding = inputs.findings(SIZES).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.WEIGHTS_UNLIKE_SIZES);
-        assertThat(finding.figure())
+        assertThat(finding.value())
                 .isCloseTo(inputs.input().balance().nodes().get(0).share().toDouble() * 4, within(1e-12));
         assertThat(inputs.wanted("2.5").names(SIZES)).isEmpty();
     }
 
     @Test
-    void aWeightThatRoundsToTheLeastPoint() {
+    void reportsWeightBelowOnePoint() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "tiny=0.001");
-        Finding finding = inputs.findings(VANISHING).get(0);
+        CheckFinding finding = inputs.findings(VANISHING).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.VANISHING_WEIGHT);
         Balance.NodeShare tiny = inputs.input().balance().nodes().get(2);
-        assertThat(finding.figure()).isEqualTo(tiny.ratio().toDouble());
-        assertThat(finding.found())
-                .isEqualTo("node \"tiny\" of weight 0.001 asks for 0.0500 % of keys and gets "
+        assertThat(finding.value()).isEqualTo(tiny.ratio().toDouble());
+        assertThat(finding.description())
+                .isEqualTo("node \"tiny\" with weight 0.001 should own 0.0500 % of keys but owns "
                         + tiny.share().toPercent(4));
         // 160 × 0.00625 is one point exactly
         assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING))
@@ -76,7 +76,7 @@ class WeightChecksTest {
 
     /** Weights report a part of all points, or nothing, so that they may all be small. */
     @Test
-    void aWeightOfARingThatSharesItsPoints() {
+    void reportsSmallWeightOnRingWithSharedPointCount() {
         RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);
         assertThat(Inputs.of(shared, "a=0.001", "b=0.001").names(VANISHING)).isEmpty();
         assertThat(Inputs.of(shared, "a", "b=0.001").names(VANISHING)).containsExactly(FindingName.VANISHING_WEIGHT);
@@ -86,14 +86,14 @@ class WeightChecksTest {
 
     /** Of 600 points in 100 positions node3's are all lost: its weight is the same as the others', and not at fault. */
     @Test
-    void aNodeWhosePointsAreLostIsNoSmallWeight() {
+    void collidingPointsAreNotBlamedOnWeight() {
         RingRule narrow = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))
                 .withLabel("{id}-{i}")
                 .withPoints(200);
-        Finding finding =
+        CheckFinding finding =
                 Inputs.of(narrow, Inputs.ids("node", 3)).findings(VANISHING).get(0);
-        assertThat(finding.found())
-                .startsWith("node \"node3\" of weight 1 asks for 33.3333 % of keys and gets 0.0000 %");
+        assertThat(finding.description())
+                .startsWith("node \"node3\" with weight 1 should own 33.3333 % of keys but owns 0.0000 %");
         assertThat(finding.remedy())
                 .isEqualTo("all its points collide: use space: 2^64, or drain the node with weight 0");
     }
@@ -101,13 +101,13 @@ class WeightChecksTest {
     @Test
     void theRemedyRaisesWeightsOnlyWhereSomeAreSmaller() {
         assertThat(remedy(SlotsRule.ofBits(2), Inputs.ids("n", 8)))
-                .isEqualTo("set more bits, or drain the node with weight 0");
+                .isEqualTo("increase bits, or drain the node with weight 0");
         assertThat(remedy(SlotTableRule.ofSlots(4), Inputs.ids("n", 8)))
                 .isEqualTo("use more slots, or drain the node with weight 0");
         assertThat(remedy(SlotsRule.ofBits(4), "a", "b", "tiny=0.001"))
-                .isEqualTo("raise the small weights, or set more bits, or drain the node with weight 0");
+                .isEqualTo("raise the small weights, or increase bits, or drain the node with weight 0");
         assertThat(remedy(RingRule.NATIVE, "a=0.001", "b=0.001"))
-                .isEqualTo("raise the small weights, or set more points, or drain the node with weight 0");
+                .isEqualTo("raise the small weights, or increase points, or drain the node with weight 0");
     }
 
     /** A node that a change of the document left without slots. */
@@ -118,10 +118,10 @@ class WeightChecksTest {
                         .withPoints(
                                 LongStream.range(0, 100).mapToObj(Position::of).toList()),
                 Node.of("b"));
-        Finding finding = Inputs.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
+        CheckFinding finding = Inputs.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
                 .findings(VANISHING)
                 .get(0);
-        assertThat(finding.remedy()).startsWith("give the node points or slots of its own");
+        assertThat(finding.remedy()).startsWith("assign points or slots to the node");
     }
 
     private static String remedy(PlacementRule rule, String... nodes) {
@@ -129,23 +129,23 @@ class WeightChecksTest {
     }
 
     @Test
-    void weightsThatMoveNothingAreNoRemedy() {
+    void weightsAreNotSuggestedIfPlacementIgnoresThem() {
         RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
-        Finding finding = Inputs.of(Placement.of(Topology.of(given, nodes)))
+        CheckFinding finding = Inputs.of(Placement.of(Topology.of(given, nodes)))
                 .sizes("a=2")
                 .findings(SIZES)
                 .get(0);
-        assertThat(finding.remedy()).contains("weights alone move nothing here").doesNotContain("plan");
+        assertThat(finding.remedy()).contains("this placement ignores weights").doesNotContain("plan");
     }
 
     @Test
-    void aWeightThatRoundsToNoSlot() {
+    void reportsWeightBelowOneSlot() {
         Inputs inputs = Inputs.of(SlotsRule.ofBits(4), "a", "b", "tiny=0.001", "small=0.01");
-        Finding finding = inputs.findings(VANISHING).get(0);
-        assertThat(finding.figure()).isZero();
-        assertThat(finding.found()).contains("gets 0.0000 %; 2 nodes have this problem");
+        CheckFinding finding = inputs.findings(VANISHING).get(0);
+        assertThat(finding.value()).isZero();
+        assertThat(finding.description()).contains("gets 0.0000 %; 2 nodes have this problem");
         assertThat(Inputs.of(new MaglevRule(MaglevRule.NATIVE.keyHash(), 13), "a", "b", "tiny=0.001")
                         .names(VANISHING))
                 .containsExactly(FindingName.VANISHING_WEIGHT);

@@ -39,104 +39,105 @@ class AdviceTest {
                 IntStream.rangeClosed(1, count).mapToObj(i -> Node.of("n" + i)).toList());
     }
 
-    private static Comparison compare(Topology topology) {
-        return new Comparison(Scenario.of(topology), (what, step) -> step.run()).measure(false);
+    private static PlacementComparison compare(Topology topology) {
+        return new PlacementComparison(Scenario.of(topology), (what, step) -> step.run()).measure(false);
     }
 
-    private static Row row(Comparison comparison, String name) {
+    private static ComparisonRow row(PlacementComparison comparison, String name) {
         return comparison.rows().stream()
                 .filter(row -> row.candidate().name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Advice advice(Comparison comparison, Thresholds limits) {
+    private static Advice advice(PlacementComparison comparison, Thresholds limits) {
         return Advice.of(comparison, limits);
     }
 
     @Test
-    void whatIsEvenEnoughIsKeptUpToItsVeryFigure() {
-        Comparison comparison = compare(nodes(RingRule.NATIVE, 5));
+    void keepsCurrentPlacementUpToTheThreshold() {
+        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
         double own = row(comparison, "ring of 160 points").maxOverMean();
-        Advice kept = advice(comparison, Thresholds.DEFAULT.withWithin(own));
-        assertThat(kept.isKept()).isTrue();
-        assertThat(kept.price()).isNull();
+        Advice kept = advice(comparison, Thresholds.DEFAULT.withMaxRatio(own));
+        assertThat(kept.keepsCurrent()).isTrue();
+        assertThat(kept.migrationShare()).isNull();
         assertThat(kept.sentence()).startsWith("keep ring of 160 points: max/mean is 1.");
-        Advice changed = advice(comparison, Thresholds.DEFAULT.withWithin(Math.nextDown(own)));
-        assertThat(changed.isKept()).isFalse();
+        Advice changed = advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(own)));
+        assertThat(changed.keepsCurrent()).isFalse();
     }
 
     @Test
-    void fewNodesAreDrawnForAtEveryLookup() {
-        Comparison comparison = compare(nodes(RingRule.NATIVE, 5));
+    void recommendsRendezvousForFewNodes() {
+        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
         Advice few = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
         assertThat(few.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
         assertThat(few.reason())
-                .contains("5 nodes are few (up to 5)", "1.000 (expected), while ring of 160 points has 1.");
+                .contains("fast enough with 5 nodes (up to 5)", "1.000 (expected), while ring of 160 points has 1.");
         Advice many = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
         assertThat(many.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
-        assertThat(many.reason()).contains("needs no history");
+        assertThat(many.reason()).contains("needs no stored map");
     }
 
     @Test
-    void changingHasItsPrice() {
-        Comparison comparison = compare(nodes(RingRule.NATIVE, 5));
+    void reportsKeysMovedBySwitching() {
+        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
         Advice slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
         Movement change = Movement.between(
                 comparison.placement(row(comparison, "ring of 160 points")), comparison.placement(slots.choice()));
-        assertThat(slots.price()).isEqualTo(change.moved());
+        assertThat(slots.migrationShare()).isEqualTo(change.moved());
         assertThat(slots.sentence())
                 .startsWith("change to slots 2^16: ")
-                .endsWith("; the change itself moves " + change.moved().toPercent(1) + " of keys, once");
+                .endsWith("; switching moves " + change.moved().toPercent(1) + " of keys once");
     }
 
     @Test
-    void whatMovesNeedlesslyIsNotKept() {
+    void replacesPlacementWithNeedlessMovement() {
         Advice advice = advice(compare(nodes(ModuloRule.NATIVE, 4)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
-        assertThat(advice.reason()).contains("modulo moves 300.0 % of the ideal needlessly");
+        assertThat(advice.reason()).contains("modulo has needless movement of 300.0 % of the ideal movement");
     }
 
     @Test
     @Tag("long")
-    void capacityIsForWhereNothingElseIsEvenEnough() {
-        Comparison comparison = compare(nodes(RingRule.NATIVE, 60));
-        Row capped = row(comparison, "slots 2^18 to 1.02");
+    void recommendsCapacityBoundOnlyAsLastResort() {
+        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 60));
+        ComparisonRow capped = row(comparison, "slots 2^18 to 1.02");
         assertThat(row(comparison, "slots 2^18").maxOverMean()).isGreaterThan(1.025);
-        assertThat(capped.needless()).isPositive();
+        assertThat(capped.needlessRatio()).isPositive();
         double within = capped.maxOverMean();
-        Advice advice = advice(comparison, new Thresholds(within, 0.1, 16, capped.needless()));
+        Advice advice = advice(comparison, new Thresholds(within, 0.1, 16, capped.needlessRatio()));
         assertThat(advice.choice()).isEqualTo(capped);
-        assertThat(advice.reason())
-                .contains("none that needs no history and moves nothing needlessly", "(slots 2^18 has 1.");
-        Advice strict = advice(comparison, new Thresholds(within, 0.1, 16, capped.needless() / 2));
+        assertThat(advice.reason()).contains("no stateless placement with minimal movement", "(slots 2^18 has 1.");
+        Advice strict = advice(comparison, new Thresholds(within, 0.1, 16, capped.needlessRatio() / 2));
         assertThat(strict.choice().candidate().isPlanned()).isTrue();
-        assertThat(strict.reason()).contains("(slots 2^18 has 1.", "its map is kept in the document");
+        assertThat(strict.reason()).contains("(slots 2^18 has 1.", "stores its map in the topology document");
         Advice none = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
         // Two rows are more even. Rendezvous is too slow here, and jump moves keys needlessly.
         assertThat(none.choice()).isEqualTo(comparison.rows().get(2));
-        assertThat(none.reason()).contains("none here is within 0.9");
+        assertThat(none.reason()).contains("none is within 0.9");
     }
 
     @Test
-    void whatALossOfANodeLeavesMustBeEvenToo() {
-        Comparison comparison = compare(Topology.of(
+    void requiresBalanceAfterNodeFailure() {
+        PlacementComparison comparison = compare(Topology.of(
                 IntStream.rangeClosed(1, 5).mapToObj(i -> Node.of("cache-" + i)).toArray(Node[]::new)));
-        Row own = row(comparison, "ring of 160 points");
+        ComparisonRow own = row(comparison, "ring of 160 points");
         double within = own.maxOverMean();
-        double loss =
-                Objects.requireNonNull(own.losses()).leastEven().maxOverMean().toDouble();
+        double loss = Objects.requireNonNull(own.failures())
+                .worstBalanced()
+                .maxOverMean()
+                .toDouble();
         assertThat(loss).isGreaterThan(within);
         double more = Math.nextUp(loss - within);
-        assertThat(advice(comparison, new Thresholds(within, more, 16, 0.1)).isKept())
+        assertThat(advice(comparison, new Thresholds(within, more, 16, 0.1)).keepsCurrent())
                 .isTrue();
         Advice changed = advice(comparison, new Thresholds(within, more - 0.001, 16, 0.1));
-        assertThat(changed.isKept()).isFalse();
-        assertThat(changed.reason()).contains("ring of 160 points has 1.", " after the loss of a node");
+        assertThat(changed.keepsCurrent()).isFalse();
+        assertThat(changed.reason()).contains("ring of 160 points has 1.", " after a node failure");
     }
 
     @Test
-    void whatTakesNoJoinerIsNotKept() {
+    void replacesPlacementThatCannotAddNodes() {
         RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
                 .withGivenPoints()
                 .withBoundary(Boundary.AT_OR_BEFORE);
@@ -144,8 +145,8 @@ class AdviceTest {
                 Node.of("a").withPoints(List.of(new Position(0, 0))),
                 Node.of("b").withPoints(List.of(new Position(0, 1L << 31))));
         Advice advice = advice(compare(Topology.of(given, nodes)), Thresholds.DEFAULT);
-        assertThat(advice.isKept()).isFalse();
-        assertThat(advice.reason()).contains("takes no joiner as it is");
+        assertThat(advice.keepsCurrent()).isFalse();
+        assertThat(advice.reason()).contains("cannot add a node as configured");
     }
 
     @Test
@@ -153,14 +154,14 @@ class AdviceTest {
     void rendezvousIsNotForManyNodes() {
         Advice advice = advice(compare(nodes(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
-        assertThat(advice.reason()).contains("rendezvous draws for each of 20 nodes");
+        assertThat(advice.reason()).contains("rendezvous scores all 20 nodes");
         assertThat(advice(compare(nodes(RendezvousRule.NATIVE, 16)), Thresholds.DEFAULT)
-                        .isKept())
+                        .keepsCurrent())
                 .isTrue();
     }
 
     @Test
-    void copiesAndZonesAreTold() {
+    void mentionsCopiesAndZones() {
         Topology topology = Topology.of(
                         RingRule.NATIVE,
                         List.of(
@@ -169,7 +170,7 @@ class AdviceTest {
                                 Node.of("c").withZone("z2")))
                 .withReplicas(2);
         assertThat(advice(compare(topology), Thresholds.DEFAULT).reason())
-                .endsWith("; the 2 copies of a key lie in different zones");
+                .endsWith("; the 2 copies of a key are in different zones");
         assertThat(advice(compare(topology.withReplicas(3)), Thresholds.DEFAULT).reason())
                 .endsWith("; 3 copies of a key share 2 zones");
     }
@@ -182,10 +183,10 @@ class AdviceTest {
 
     @Test
     @Tag("long")
-    void numberedShardsOfOneWeightJump() {
+    void recommendsJumpForEqualNumberedShards() {
         Advice advice = adviceForIds("shard-1", "shard-2", "shard-3");
         assertThat(advice.choice().type()).isEqualTo("jump");
-        assertThat(advice.reason()).startsWith("the nodes are numbered shards of one weight");
+        assertThat(advice.reason()).startsWith("the nodes are numbered shards of equal weight");
         assertThat(adviceForIds("bucket0", "bucket2", "bucket1").choice().type())
                 .isEqualTo("jump");
         for (String[] other : new String[][] {
@@ -216,25 +217,25 @@ class AdviceTest {
                                 .withPoints(LongStream.range(440, 600)
                                         .mapToObj(Position::of)
                                         .toList())));
-        Comparison comparison = compare(uneven);
+        PlacementComparison comparison = compare(uneven);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
         assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the type stays the same");
         Topology again = Planner.of(uneven.rule()).orElseThrow().plan(uneven, uneven);
         assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(again.nodes());
-        assertThat(advice.price())
+        assertThat(advice.migrationShare())
                 .isEqualTo(Movement.between(Placement.of(uneven), Placement.of(again))
                         .moved());
     }
 
     @Test
-    void aPlanThatChangesNothingIsNoRowOfItsOwn() {
+    void unchangedReplanIsOmitted() {
         Topology wanted = nodes(RingRule.TOKENS, 3);
         Topology planned = TokenPlanner.DEFAULT.plan(nodes(RingRule.TOKENS, 0), wanted);
-        Comparison comparison = compare(planned);
+        PlacementComparison comparison = compare(planned);
         assertThat(comparison.rows().stream().filter(row -> row.type().equals("tokens")))
                 .hasSize(1)
-                .allMatch(Row::own);
+                .allMatch(ComparisonRow::isCurrent);
     }
 
     @Test

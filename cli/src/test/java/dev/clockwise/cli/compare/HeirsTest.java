@@ -10,7 +10,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.compare.Leaves.Leave;
+import dev.clockwise.cli.compare.NodeRemovals.Removal;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -41,20 +41,20 @@ class HeirsTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void eachLossIsAsRebuilt(PlacementRule rule) {
+    void singlePassMatchesRebuiltPlacement(PlacementRule rule) {
         Property.check("losses of " + rule, 30, random -> {
             Placement placement = Placement.of(topology(rule, random));
-            List<Leave> leaves = Successors.of(placement);
+            List<Removal> leaves = SuccessorAnalysis.removals(placement);
             assertThat(leaves)
-                    .extracting(Leave::node)
+                    .extracting(Removal::node)
                     .isEqualTo(placement.topology().nodes().stream()
                             .filter(Node::isActive)
                             .toList());
-            for (Leave leave : leaves) {
+            for (Removal leave : leaves) {
                 String id = leave.node().id();
                 Placement after = placement.minus(id);
                 NodeMovement rebuilt = NodeMovement.ofLeave(Movement.between(placement, after), id);
-                assertThat(leave.moves()).as(id).isEqualTo(rebuilt);
+                assertThat(leave.movement()).as(id).isEqualTo(rebuilt);
                 assertThat(leave.maxOverMean())
                         .as(id)
                         .isEqualTo(Balance.of(after).maxOverMean());

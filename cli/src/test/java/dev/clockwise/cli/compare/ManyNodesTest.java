@@ -25,7 +25,7 @@ class ManyNodesTest {
     }
 
     @Test
-    void moduloMovesWhatItsFlowsSay() {
+    void moduloShortcutMatchesFlows() {
         Property.check("a change under modulo", 40, random -> {
             int heaviest = random.nextInt(1, 5);
             Topology topology =
@@ -40,7 +40,7 @@ class ManyNodesTest {
     }
 
     @Test
-    void theHeirOfASlotIsSecondInItsList() {
+    void slotSuccessorIsSecondInPreferenceList() {
         for (int heaviest = 1; heaviest <= 3; heaviest++) {
             int weights = heaviest;
             Slots slots = (Slots) Placement.of(Topology.of(SlotsRule.ofBits(10), nodes(9, i -> 1 + i % weights)))
@@ -61,7 +61,7 @@ class ManyNodesTest {
 
     private static List<String> leftOut(int nodes) {
         return Candidates.of(Topology.of(SlotsRule.ofBits(16), nodes(nodes, i -> 1))).stream()
-                .filter(candidate -> candidate.tooSlowFor(nodes).isPresent())
+                .filter(candidate -> candidate.skipReason(nodes).isPresent())
                 .map(Candidate::name)
                 .toList();
     }

@@ -66,7 +66,7 @@ class ScenarioTest {
     }
 
     @Test
-    void theEpochIsNoHindrance() {
+    void worksAtMaximumEpoch() {
         Topology last = weighing("1 0").withEpoch(Long.MAX_VALUE);
         Scenario scenario = Scenario.of(last);
         assertThat(scenario.topology().plus(scenario.joiner()).nodes()).hasSize(3);

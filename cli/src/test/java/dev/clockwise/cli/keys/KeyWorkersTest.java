@@ -3,7 +3,7 @@ package dev.clockwise.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.CliException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,21 +26,21 @@ class KeyWorkersTest {
     private static final int MOST = 64;
 
     /** Keeps the keys that it is given, with the numbers of their blocks. */
-    private static final class Kept implements KeyLines.Sink {
+    private static final class Kept implements KeyReader.Sink {
         private record Key(long block, String text) {}
 
         private final List<Key> keys = new ArrayList<>();
         private long block;
 
         @Override
-        public void keys(KeyBatch batch) {
-            assertThat(batch.block()).isGreaterThanOrEqualTo(block);
-            block = batch.block();
-            KeyLines.Sink.super.keys(batch);
+        public void acceptBatch(KeyBatch batch) {
+            assertThat(batch.blockNumber()).isGreaterThanOrEqualTo(block);
+            block = batch.blockNumber();
+            KeyReader.Sink.super.acceptBatch(batch);
         }
 
         @Override
-        public void key(byte[] bytes, int offset, int length) {
+        public void accept(byte[] bytes, int offset, int length) {
             keys.add(new Key(block, new String(bytes, offset, length, StandardCharsets.ISO_8859_1)));
         }
     }
@@ -109,7 +109,7 @@ class KeyWorkersTest {
 
     @Test
     @Tag("long")
-    void everyLineOnceInTheOrderOfBlocksWhateverTheirSize() throws IOException {
+    void deliversEveryLineOnceForAnyBlockSize() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 3000; round++) {
             String text = randomText(random).replaceAll("[^\n]{" + MOST + "}\r\n", "\n");
@@ -131,7 +131,7 @@ class KeyWorkersTest {
 
     @Test
     void aBlockMayHoldMoreLinesThanABatch() throws IOException {
-        String text = "\n".repeat(3 * KeyBatch.MOST) + "k\n".repeat(KeyBatch.MOST) + "last";
+        String text = "\n".repeat(3 * KeyBatch.MAX_KEYS) + "k\n".repeat(KeyBatch.MAX_KEYS) + "last";
         List<Kept> sinks = sinks(1);
         workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 1 << 16)
                 .run(sinks);
@@ -140,14 +140,15 @@ class KeyWorkersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void aLineThatIsTooLongIsFoundBehindAllLinesBeforeIt(int threads) {
+    void overlongLineFailsAfterAllEarlierLines(int threads) {
         for (int before = 0; before < 50; before += 7) {
             for (String end : List.of("", "\n", "\nmore\n")) {
                 String longest = "l".repeat(MOST);
                 String text = (longest + "\nx\n").repeat(before) + longest + "l" + end;
                 KeyWorkers workers =
                         workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10 + before);
-                assertThatThrownBy(() -> workers.run(sinks(threads))).isInstanceOf(BlockReader.TooLong.class);
+                assertThatThrownBy(() -> workers.run(sinks(threads)))
+                        .isInstanceOf(BlockReader.LineTooLongException.class);
                 assertThat(workers.lines()).isEqualTo(2L * before);
             }
         }
@@ -155,7 +156,7 @@ class KeyWorkersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void aFailedReadEndsAll(int threads) {
+    void readFailureStopsAllWorkers(int threads) {
         InputStream broken = new InputStream() {
             private int reads;
 
@@ -183,14 +184,14 @@ class KeyWorkersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void whatASinkThrowsIsThrownAsItIs(int threads) {
+    void sinkExceptionIsRethrown(int threads) {
         byte[] lines = "k\n".repeat(10_000).getBytes(StandardCharsets.UTF_8);
-        for (Throwable thrown : List.of(new Fault("no"), new OutOfMemoryError("full"))) {
-            List<KeyLines.Sink> sinks = Collections.nCopies(threads, (bytes, offset, length) -> {
+        for (Throwable thrown : List.of(new CliException("no"), new OutOfMemoryError("full"))) {
+            List<KeyReader.Sink> sinks = Collections.nCopies(threads, (bytes, offset, length) -> {
                 if (thrown instanceof Error error) {
                     throw error;
                 }
-                throw (Fault) thrown;
+                throw (CliException) thrown;
             });
             assertThatThrownBy(
                             () -> workers(new ByteArrayInputStream(lines), 16).run(sinks))

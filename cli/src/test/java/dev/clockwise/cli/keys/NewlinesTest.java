@@ -35,7 +35,7 @@ class NewlinesTest {
             assertThat(found).isEqualTo(Math.min(count, room));
             assertThat(behind[0]).isEqualTo(-1);
             assertThat(Arrays.copyOfRange(behind, 1, found + 1)).isEqualTo(Arrays.copyOf(expected, found));
-            assertThat(Newlines.behindLast(bytes, from, to)).isEqualTo(count == 0 ? from : expected[count - 1]);
+            assertThat(Newlines.afterLast(bytes, from, to)).isEqualTo(count == 0 ? from : expected[count - 1]);
         }
     }
 }

@@ -41,7 +41,7 @@ class FullPipeTest {
 
     private void flood() {
         for (int i = 0; i < EVENTS; i++) {
-            clock.addAndGet(RateLimit.WINDOW.toNanos());
+            clock.addAndGet(LogRateLimiter.WINDOW.toNanos());
             LOG.info("{} event {}", "x".repeat(1000), i);
         }
     }
@@ -54,7 +54,7 @@ class FullPipeTest {
         int dropped = 0;
         while (written + dropped < EVENTS) {
             String line = reader.readLine();
-            if (line.contains("lines of the log were dropped")) {
+            if (line.contains("log lines were dropped")) {
                 dropped += Integer.parseInt(line.split(" ", -1)[2]);
             } else {
                 assertThat(line).endsWith(" event " + (written + dropped));

@@ -32,7 +32,7 @@ class LogsTest {
     }
 
     @Test
-    void anEventIsALine() {
+    void textFormatWritesOneLinePerEvent() {
         try (Logs logs = logs(LogFormat.TEXT)) {
 
             OURS.info("{} is back", "node \"a\"");
@@ -49,7 +49,7 @@ class LogsTest {
     }
 
     @Test
-    void asJsonItIsAnObject() {
+    void jsonFormatWritesOneObjectPerEvent() {
         try (Logs logs = logs(LogFormat.JSON)) {
 
             OURS.warn("{} is lost: {}", "node \"a\"", "a\nreason");
@@ -68,7 +68,7 @@ class LogsTest {
     }
 
     @Test
-    void whatIsAlikeIsLimitedAndTheRestCounted() {
+    void repeatedMessagesAreSuppressedAndCounted() {
         try (Logs logs = logs(LogFormat.TEXT)) {
 
             for (int i = 0; i < 25; i++) {
@@ -79,7 +79,7 @@ class LogsTest {
             assertThat(lines()).hasSize(11);
             assertThat(lines().get(10)).endsWith("something else");
 
-            clock.addAndGet(RateLimit.WINDOW.toNanos() - 1);
+            clock.addAndGet(LogRateLimiter.WINDOW.toNanos() - 1);
             OURS.warn("node {} is lost", 25);
             logs.flush();
             assertThat(lines()).hasSize(11);
@@ -88,7 +88,7 @@ class LogsTest {
             OURS.warn("another");
             logs.flush();
             assertThat(lines()).hasSize(13);
-            assertThat(lines().get(11)).endsWith("Z WARN 16 more events were left out within 10 s: node {} is lost");
+            assertThat(lines().get(11)).endsWith("Z WARN suppressed 16 similar messages in 10 s: node {} is lost");
             OURS.warn("node {} is lost", 26);
             logs.flush();
             assertThat(lines().get(13)).endsWith("node 26 is lost");
@@ -97,11 +97,11 @@ class LogsTest {
             }
         }
         assertThat(lines()).hasSize(24);
-        assertThat(lines().get(23)).as("told at the end").contains("3 more events were left out");
+        assertThat(lines().get(23)).as("told at the end").contains("suppressed 3 similar messages");
     }
 
     @Test
-    void afterItsEndNothingIsLogged() {
+    void nothingIsLoggedAfterClose() {
         logs(LogFormat.TEXT).close();
         OURS.error("too late");
         assertThat(lines()).isEmpty();

@@ -51,8 +51,8 @@ class SentinelLogTest {
                     Router router = Router.connect(source)) {
                 assertThat(router.send("INCR", "n").join()).hasToString("1");
                 for (String warning : List.of(
-                        "3 Sentinels watch shop, but its address names 2",
-                        "a Sentinel of shop cannot be asked, so a failover can lose writes: 127.0.0.1:" + dead)) {
+                        "3 Sentinels monitor shop, but its address lists 2",
+                        "a Sentinel of shop cannot be queried, so a failover can lose writes: 127.0.0.1:" + dead)) {
                     ClusterNodes.until(warning, () -> {
                         logs.flush();
                         return out.toString(UTF_8).contains(warning);

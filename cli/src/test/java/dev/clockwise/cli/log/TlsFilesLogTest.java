@@ -22,7 +22,7 @@ class TlsFilesLogTest {
     private Path folder;
 
     @Test
-    void whatIsWrongIsToldOnce() throws IOException {
+    void reloadErrorIsLoggedOnce() throws IOException {
         Path certificate = put("server.crt", "tls.crt");
         Path key = put("server.key", "tls.key");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -38,11 +38,14 @@ class TlsFilesLogTest {
 
             put("other.key", "tls.key");
             refreshThrice(tls);
-            assertThat(lines(logs, out)).singleElement().asString().contains("the key is not that of the certificate");
+            assertThat(lines(logs, out))
+                    .singleElement()
+                    .asString()
+                    .contains("the private key does not match the certificate");
 
             put("server.key", "tls.key");
             refreshThrice(tls);
-            assertThat(lines(logs, out)).singleElement().asString().contains("goes on with the new certificate");
+            assertThat(lines(logs, out)).singleElement().asString().contains("reloaded the TLS certificate");
 
             Files.delete(key);
             refreshThrice(tls);

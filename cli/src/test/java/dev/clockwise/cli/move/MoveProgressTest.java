@@ -6,7 +6,7 @@ import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.move.Step;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -36,11 +36,11 @@ class MoveProgressTest {
                 (nanos, task) -> () -> {});
         try (MoveProgress progress = new MoveProgress(terminal, List.of(big("named")))) {
             synchronized (err) {
-                progress.step(Step.COPY);
-                List.of(met).forEach(progress::found);
+                progress.onStep(Step.COPY);
+                List.of(met).forEach(progress::onBigKey);
                 for (long second = 1; second <= 6; second++) {
                     clock.set(second * 1_000_000_000);
-                    progress.copied(new Copied(
+                    progress.onCopyProgress(new CopyProgress(
                             second * 1_000_000,
                             second << 30,
                             10_000_000,
@@ -49,7 +49,7 @@ class MoveProgressTest {
                             Duration.ofMinutes(25),
                             0));
                 }
-                progress.step(Step.HOLD);
+                progress.onStep(Step.HOLD);
                 assertThat(err.size())
                         .as("the move's own thread has not printed")
                         .isZero();
@@ -63,7 +63,7 @@ class MoveProgressTest {
     }
 
     @Test
-    void aBigKeyThatTheChecksMissedIsToldOnce() {
+    void bigKeyMissedByPreflightIsReportedOnce() {
         assertThat(told(false, big("named"), big("missed"), big("missed")))
                 .containsOnlyOnce("big key")
                 .contains("big key missed", "about 3.0 s");
@@ -73,7 +73,7 @@ class MoveProgressTest {
     void aPipeGetsFewWholeLines() {
         assertThat(told(false).lines())
                 .containsExactly(
-                        "copying, while the old owners serve",
+                        "copying keys while the old owners keep serving",
                         "  5,000,000 of 10,000,000 keys, 5 GiB, 10 min to 25 min left",
                         "switching the routers");
     }

@@ -24,7 +24,7 @@ class ClusterTrialTest {
     private static final String ADD = "--add";
     private static final String REMOVE = "--remove";
     private static final String BY_KEY = "moving slot by slot";
-    private static final String ATOMIC = "the servers move ranges";
+    private static final String ATOMIC = "moving slot ranges";
 
     /** Before a kill, the test waits for a random number of slots to move, up to this one. */
     private static final int MAX_SLOTS_TO_AWAIT = 20;
@@ -36,7 +36,7 @@ class ClusterTrialTest {
     private final Random random = new Random(seed);
 
     @Test
-    void aSmallShare() throws Exception {
+    void movesASmallShareOfSlots() throws Exception {
         trial(
                 RedisServer.version(),
                 RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
@@ -49,18 +49,18 @@ class ClusterTrialTest {
     }
 
     @Test
-    void aSmallShareOnRedis8() throws Exception {
+    void movesASmallShareOnRedis8() throws Exception {
         trial(OtherServers.redis8(), ATOMIC, 0, "0.04", 1, ADD);
     }
 
     @Test
-    void aSmallShareOnValkey() throws Exception {
+    void movesASmallShareOnValkey() throws Exception {
         trial(OtherServers.valkey(), ATOMIC, 0, "0.04", 1, ADD);
     }
 
     @Test
     @Tag("exhaustive")
-    void aWholeShare() throws Exception {
+    void movesAFullShareOfSlots() throws Exception {
         trial(
                 RedisServer.version(),
                 RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
@@ -74,13 +74,13 @@ class ClusterTrialTest {
 
     @Test
     @Tag("exhaustive")
-    void aWholeShareOnRedis8() throws Exception {
+    void movesAFullShareOnRedis8() throws Exception {
         trial(OtherServers.redis8(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
     }
 
     @Test
     @Tag("exhaustive")
-    void aWholeShareOnValkey() throws Exception {
+    void movesAFullShareOnValkey() throws Exception {
         trial(OtherServers.valkey(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
     }
 
@@ -100,7 +100,7 @@ class ClusterTrialTest {
     private static void failOverASource(RedisBinary binary) throws Exception {
         try (Site site = new Site()) {
             LocalCluster cluster = site.own(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
-            LocalRedis joiner = cluster.spare();
+            LocalRedis joiner = cluster.startSpare();
             ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), 5000));
             Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "50keys/s");
             move.awaitLine(ATOMIC);
@@ -152,7 +152,7 @@ class ClusterTrialTest {
             throws Exception {
         try (Site site = new Site()) {
             LocalCluster cluster = site.own(LocalCluster.start(binary, 3, replicas, "--cluster-node-timeout", "15000"));
-            LocalRedis joiner = cluster.spare();
+            LocalRedis joiner = cluster.startSpare();
             List<LocalRedis> others = Stream.concat(cluster.primaries().stream(), cluster.replicas().stream())
                     .toList();
             List<LocalRedis> all =
@@ -162,7 +162,7 @@ class ClusterTrialTest {
                     "#!lua name=lib\nredis.register_function('answer', function() return 42 end)".getBytes(UTF_8);
             for (LocalRedis primary : binary.isAtLeast(7, 0) ? cluster.primaries() : List.<LocalRedis>of()) {
                 try (TestClient talk = Replies.connect(primary.port())) {
-                    talk.ask("FUNCTION".getBytes(UTF_8), "LOAD".getBytes(UTF_8), library);
+                    talk.call("FUNCTION".getBytes(UTF_8), "LOAD".getBytes(UTF_8), library);
                 }
             }
             for (String change : changes) {

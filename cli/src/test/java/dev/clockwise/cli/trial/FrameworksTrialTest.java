@@ -99,8 +99,8 @@ class FrameworksTrialTest {
         String cli = OtherServers.redis8().path().resolveSibling("redis-cli").toString();
         fleet.start("`redis-cli --bigkeys`");
         try (TestClient client = new TestClient(fleet.port())) {
-            assertThat(client.ask("RPUSH big:list" + " x".repeat(500))).isEqualTo(":500\r\n");
-            assertThat(client.ask("SET big:string " + "x".repeat(9000))).startsWith("+OK");
+            assertThat(client.call("RPUSH big:list" + " x".repeat(500))).isEqualTo(":500\r\n");
+            assertThat(client.call("SET big:string " + "x".repeat(9000))).startsWith("+OK");
         }
         List<String> command = List.of(cli, "-h", "127.0.0.1", "-p", "" + fleet.port(), "--bigkeys");
         fleet.growDuring(

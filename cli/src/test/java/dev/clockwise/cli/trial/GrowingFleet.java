@@ -66,7 +66,7 @@ final class GrowingFleet implements AutoCloseable {
         String serving = clockwise("up", "-c", document.toString()).awaitLine("serving");
         port = Integer.parseInt(serving.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
         try (TestClient client = new TestClient(port)) {
-            assertThat(client.ask(IntStream.range(0, FILLERS)
+            assertThat(client.call(IntStream.range(0, FILLERS)
                             .mapToObj(i -> " filler:" + i + " x")
                             .collect(Collectors.joining("", "MSET", ""))))
                     .startsWith("+OK");
@@ -138,7 +138,7 @@ final class GrowingFleet implements AutoCloseable {
 
     private long count(int node, String listing) throws IOException {
         try (TestClient client = nodes.get(node).connect()) {
-            String reply = client.ask(listing);
+            String reply = client.call(listing);
             return Long.parseLong(reply.substring(1, reply.indexOf('\r')));
         }
     }

@@ -48,7 +48,7 @@ final class Key {
     /** No write on it can arrive any more. So one read reports what it holds, and clients may take it again. */
     void settle(TestClient owner) throws IOException {
         Action read = kind.read(name);
-        assertThat(judge(read, owner.ask(read.lines().get(0)))).isEmpty();
+        assertThat(judge(read, owner.call(read.lines().get(0)))).isEmpty();
         inDoubt = false;
         giveBack();
     }

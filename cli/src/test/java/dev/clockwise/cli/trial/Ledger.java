@@ -189,7 +189,7 @@ final class Ledger implements AutoCloseable {
         try (TestClient talk = Replies.connect(port)) {
             for (Map.Entry<String, Counter> entry : counters.entrySet()) {
                 Set<Long> acknowledged = entry.getValue().acknowledged;
-                long value = Replies.flat(talk.ask(entry.getKey())).stream()
+                long value = Replies.flat(talk.call(entry.getKey())).stream()
                         .mapToLong(Long::parseLong)
                         .sum();
                 assertThat(value)
@@ -202,7 +202,7 @@ final class Ledger implements AutoCloseable {
             }
             for (Map.Entry<String, Map<String, Boolean>> list : tokens.entrySet()) {
                 Map<String, Boolean> pushed = list.getValue();
-                List<String> found = Replies.flat(talk.ask("LRANGE " + list.getKey() + " 0 -1"));
+                List<String> found = Replies.flat(talk.call("LRANGE " + list.getKey() + " 0 -1"));
                 assertThat(found).as(list.getKey()).doesNotHaveDuplicates().isSubsetOf(pushed.keySet());
                 assertThat(pushed.keySet().stream().filter(pushed::get))
                         .as(list.getKey())
@@ -211,10 +211,10 @@ final class Ledger implements AutoCloseable {
             assertThat(gone).isNotEmpty();
             Program.until(
                     "the expiry of the brief keys",
-                    () -> talk.ask("KEYS brief*").equals("*0\r\n"));
-            assertThat(talk.ask("EXISTS " + String.join(" ", gone))).isEqualTo(":0\r\n");
+                    () -> talk.call("KEYS brief*").equals("*0\r\n"));
+            assertThat(talk.call("EXISTS " + String.join(" ", gone))).isEqualTo(":0\r\n");
             for (String key : expiring) {
-                assertThat(talk.ask("TTL " + key)).as(key).matches(":[1-9][0-9]*\r\n");
+                assertThat(talk.call("TTL " + key)).as(key).matches(":[1-9][0-9]*\r\n");
             }
         }
     }

@@ -142,7 +142,7 @@ final class Model {
     List<String> differences(RedisServer server, Predicate<String> owns) throws IOException {
         List<String> wrongs = new ArrayList<>();
         try (TestClient talk = Replies.connect(server.port())) {
-            Set<String> others = new HashSet<>(Replies.flat(talk.ask("KEYS *")));
+            Set<String> others = new HashSet<>(Replies.flat(talk.call("KEYS *")));
             for (List<Key> batch : batches(owns)) {
                 Replies.request(
                         talk,

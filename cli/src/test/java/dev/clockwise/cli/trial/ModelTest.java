@@ -32,7 +32,7 @@ class ModelTest {
     }
 
     @Test
-    void oneServerAloneDoesAllThatTheModelExpects() throws IOException {
+    void singleRedisServerSatisfiesTheModel() throws IOException {
         Traffic traffic = new Traffic(model, server.port(), 100_000);
         try (traffic) {
             Traffic.awaitService(List.of(traffic));
@@ -71,7 +71,7 @@ class ModelTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"INCR COUNTER:0", "SET TEXT:1 100000002", "DEL HASH:4"})
-    void clientsFindWhatIsDoubledOldOrLost(String damage) throws IOException {
+    void clientsDetectDuplicateStaleAndLostWrites(String damage) throws IOException {
         send(damage);
         try (Traffic traffic = new Traffic(model, server.port(), 100_000)) {
             Program.until("the damage is found", () -> !traffic.wrongs().isEmpty());
@@ -95,7 +95,7 @@ class ModelTest {
 
     private void send(String line) throws IOException {
         try (TestClient talk = server.connect()) {
-            assertThat(talk.ask(line)).doesNotStartWith("-");
+            assertThat(talk.call(line)).doesNotStartWith("-");
         }
     }
 }

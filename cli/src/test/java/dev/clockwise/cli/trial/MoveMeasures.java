@@ -74,7 +74,7 @@ class MoveMeasures {
             for (int port : ports) {
                 try (TestClient talk = new TestClient(port)) {
                     for (String write : FEW.writes(key -> true)) {
-                        talk.ask(write);
+                        talk.call(write);
                     }
                 }
             }
@@ -294,7 +294,10 @@ class MoveMeasures {
                     .findFirst()
                     .orElseThrow();
             IntFunction<String> write = i -> "HSET " + hash + " field:" + i + " value-of-field-" + i;
-            Strings.send(stage.site.servers.get(0), fields, i -> TestClient.request(TestClient.words(write.apply(i))));
+            Strings.send(
+                    stage.site.servers.get(0),
+                    fields,
+                    i -> TestClient.request(TestClient.splitArguments(write.apply(i))));
             Probe staying = stage.probe(0, FEW.writes(moves.negate()), 1);
             Probe moving = stage.probe(0, FEW.writes(moves), 1);
             Probe big =
@@ -311,7 +314,7 @@ class MoveMeasures {
                         staying.errors() + moving.errors() + big.errors());
             }
             try (TestClient talk = new TestClient(stage.ports.get(0))) {
-                assertThat(talk.ask("HLEN " + hash)).isEqualTo(":" + fields + "\r\n");
+                assertThat(talk.call("HLEN " + hash)).isEqualTo(":" + fields + "\r\n");
             }
         }
     }

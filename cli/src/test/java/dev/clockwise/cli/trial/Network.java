@@ -1,7 +1,7 @@
 package dev.clockwise.cli.trial;
 
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +35,11 @@ final class Network {
 
     void cutOff(String name) throws IOException {
         for (FaultProxy proxy : atServers) {
-            proxy.cutOff(name);
+            proxy.isolateClient(name);
         }
         for (Link link : links) {
             if (link.from().equals(name) || link.to().equals(name)) {
-                link.proxy().become(Fault.DEAF);
+                link.proxy().setFault(NetworkFault.DEAF);
             }
         }
     }
@@ -47,10 +47,10 @@ final class Network {
     /** The servers come first, so that a process reaches them with what it knew before the cut. */
     void mend() throws IOException {
         for (FaultProxy proxy : atServers) {
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
         }
         for (Link link : links) {
-            link.proxy().become(Fault.NONE);
+            link.proxy().setFault(NetworkFault.NONE);
         }
     }
 }

@@ -40,8 +40,8 @@ class OtherServersTrialTest {
                     .program()
                     .awaitLine("serving");
             TestClient consumer = site.own(Replies.connect(port));
-            consumer.ask("XGROUP CREATE jobs workers 0 MKSTREAM");
-            consumer.ask("PEXPIREAT jobs " + FAR_FUTURE);
+            consumer.call("XGROUP CREATE jobs workers 0 MKSTREAM");
+            consumer.call("PEXPIREAT jobs " + FAR_FUTURE);
             model.mayRemain("jobs");
 
             for (RedisServer target : site.servers.subList(1, 3)) {
@@ -76,12 +76,12 @@ class OtherServersTrialTest {
     /** The group must deliver exactly the new entry. Every second one stays pending. */
     private void consume(TestClient talk) throws IOException {
         String id = ++delivered + "-1";
-        talk.ask("XADD jobs " + id + " f v");
-        assertThat(Replies.flat(talk.ask("XREADGROUP GROUP workers anna STREAMS jobs >")))
+        talk.call("XADD jobs " + id + " f v");
+        assertThat(Replies.flat(talk.call("XREADGROUP GROUP workers anna STREAMS jobs >")))
                 .containsExactly("jobs", id, "f", "v");
         if (delivered % 2 == 0) {
-            assertThat(talk.ask("XACK jobs workers " + id)).isEqualTo(":1\r\n");
+            assertThat(talk.call("XACK jobs workers " + id)).isEqualTo(":1\r\n");
         }
-        assertThat(Replies.flat(talk.ask("XPENDING jobs workers"))).endsWith("anna", "" + (delivered + 1) / 2);
+        assertThat(Replies.flat(talk.call("XPENDING jobs workers"))).endsWith("anna", "" + (delivered + 1) / 2);
     }
 }

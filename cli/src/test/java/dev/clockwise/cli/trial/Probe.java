@@ -50,7 +50,7 @@ final class Probe implements AutoCloseable {
         for (int from = 0; from + depth <= commands.size(); from += depth) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             commands.subList(from, from + depth)
-                    .forEach(line -> bytes.writeBytes(TestClient.request(TestClient.words(line))));
+                    .forEach(line -> bytes.writeBytes(TestClient.request(TestClient.splitArguments(line))));
             requests.add(bytes.toByteArray());
         }
         socket = new Socket(InetAddress.getLoopbackAddress(), port);

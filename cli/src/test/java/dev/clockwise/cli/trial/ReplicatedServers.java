@@ -73,7 +73,7 @@ final class ReplicatedServers {
 
     void restartEmpty(int node) throws IOException, InterruptedException {
         site.servers.set(node, site.own(RedisServer.start(binary)));
-        proxies.get(node).target(site.servers.get(node).port());
+        proxies.get(node).setTarget(site.servers.get(node).port());
     }
 
     Member member(int node) {
@@ -95,10 +95,10 @@ final class ReplicatedServers {
         Map<String, Map<String, String>> copies = new TreeMap<>();
         for (int node = 0; node < site.servers.size(); node++) {
             try (TestClient talk = site.servers.get(node).connect()) {
-                for (String key : Replies.flat(talk.ask("KEYS *"))) {
+                for (String key : Replies.flat(talk.call("KEYS *"))) {
                     if (!key.startsWith("clockwise:") && !key.startsWith("brief")) {
-                        String value =
-                                talk.ask("DUMP " + key) + talk.ask("TTL " + key).equals(":-1\r\n");
+                        String value = talk.call("DUMP " + key)
+                                + talk.call("TTL " + key).equals(":-1\r\n");
                         copies.computeIfAbsent(key, none -> new TreeMap<>()).put("n" + node, value);
                     }
                 }

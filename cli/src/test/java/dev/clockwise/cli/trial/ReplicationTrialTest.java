@@ -3,8 +3,8 @@ package dev.clockwise.cli.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.topology.document.Member;
@@ -28,7 +28,7 @@ class ReplicationTrialTest {
     @Tag("exhaustive")
     @ParameterizedTest
     @CsvSource({"usual,3", "bundled,2", "bundled,3", "redis8,2", "redis8,3", "valkey,2", "valkey,3"})
-    void onEachServer(String server, int replicas) throws Exception {
+    void noAcknowledgedWriteIsLostOnAnyServerVersion(String server, int replicas) throws Exception {
         run(
                 switch (server) {
                     case "bundled" -> RedisBinary.bundled();
@@ -118,11 +118,11 @@ class ReplicationTrialTest {
             site.servers.get(3).signal("CONT");
             servers.awaitAllInSync();
 
-            servers.proxies.get(4).cutOff("router-1");
+            servers.proxies.get(4).isolateClient("router-1");
             servers.awaitState(4, Member.State.OUT_OF_SYNC);
             ledger.awaitWrites(ports);
             assertThat(servers.member(4).state()).isEqualTo(Member.State.OUT_OF_SYNC);
-            servers.proxies.get(4).become(Fault.NONE);
+            servers.proxies.get(4).setFault(NetworkFault.NONE);
             servers.awaitAllInSync();
         }
 

@@ -24,7 +24,7 @@ final class Replies {
 
     static void request(TestClient talk, List<String> lines) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        lines.forEach(line -> bytes.writeBytes(TestClient.request(TestClient.words(line))));
+        lines.forEach(line -> bytes.writeBytes(TestClient.request(TestClient.splitArguments(line))));
         talk.send(bytes.toByteArray());
     }
 

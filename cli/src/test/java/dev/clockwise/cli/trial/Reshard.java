@@ -120,7 +120,7 @@ final class Reshard {
 
     private static String ask(int port, String line) throws IOException {
         try (TestClient talk = new TestClient(port)) {
-            String reply = talk.ask(line);
+            String reply = talk.call(line);
             assertThat(reply).doesNotStartWith("-");
             return reply;
         }

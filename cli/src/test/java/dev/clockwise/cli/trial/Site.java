@@ -40,7 +40,7 @@ final class Site implements AutoCloseable {
     record Router(Program program, int port) {}
 
     Site() throws IOException {
-        folder = own(Watchdog.ofFolder("clockwise-trial-")).folder();
+        folder = own(Watchdog.forDirectory("clockwise-trial-")).directory();
     }
 
     /** Closes this with the site, the last one first. */
@@ -106,10 +106,10 @@ final class Site implements AutoCloseable {
 
     long keysAt(int server) throws IOException {
         try (TestClient talk = servers.get(server).connect()) {
-            String fence = talk.ask("EXISTS clockwise:fence");
+            String fence = talk.call("EXISTS clockwise:fence");
             talk.send("DBSIZE");
             long all = talk.readNumber();
-            if (!talk.ask("EXISTS clockwise:fence").equals(fence)) {
+            if (!talk.call("EXISTS clockwise:fence").equals(fence)) {
                 return keysAt(server); // A router has just set it.
             }
             return fence.startsWith(":1") ? all - 1 : all;

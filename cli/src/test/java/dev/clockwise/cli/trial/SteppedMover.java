@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
@@ -25,7 +25,7 @@ import java.time.Duration;
  * <p>It reads {@code NODES PATIENCE} and moves to so many nodes, by force: routers with a mishap are shut out. Before each step it prints {@code step STEP} and reads a
  * line. At last it prints {@code done} or {@code undone} with the outcome, and reads the next order.
  */
-final class SteppedMover implements Progress {
+final class SteppedMover implements MoveListener {
 
     private final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
@@ -48,11 +48,11 @@ final class SteppedMover implements Progress {
                 MoveOptions.of(name).withForce(true).withProgress(this).withNodes(nodes -> named(nodes, name));
         while (true) {
             String[] order = nextLine().split(" ", -1);
-            MoveOptions options = usual.withPatience(Duration.parse(order[1]));
+            MoveOptions options = usual.withRouterTimeout(Duration.parse(order[1]));
             try (Mover mover = Mover.open(source, options)) {
-                Outcome outcome = order[0].equals("5") ? mover.move(four, five) : mover.move(five, four);
-                boolean done = outcome.end() == Outcome.End.MOVED && outcome.problem() == null;
-                System.out.println((done ? "done " : "undone ") + outcome.end() + ", " + outcome.keys()
+                MoveOutcome outcome = order[0].equals("5") ? mover.move(four, five) : mover.move(five, four);
+                boolean done = outcome.status() == MoveOutcome.Status.MOVED && outcome.problem() == null;
+                System.out.println((done ? "done " : "undone ") + outcome.status() + ", " + outcome.keys()
                         + " keys, attempts: " + outcome.attempts() + (done ? "" : ", " + outcome.problem()));
             } catch (RuntimeException e) {
                 System.out.println("undone " + e);
@@ -68,13 +68,13 @@ final class SteppedMover implements Progress {
     }
 
     @Override
-    public void step(Step step) {
+    public void onStep(Step step) {
         System.out.println("step " + step);
         nextLine();
     }
 
     @Override
-    public void note(String note) {
+    public void onNotice(String note) {
         System.out.println("note " + note);
     }
 

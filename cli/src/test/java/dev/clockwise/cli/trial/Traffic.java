@@ -189,7 +189,7 @@ final class Traffic implements AutoCloseable {
         }
 
         private void wake(TestClient pusher, Waiter waiter) throws IOException {
-            expect("RPUSH " + waiter.key(), pusher.ask("RPUSH " + waiter.key() + " item"), List.of("1"));
+            expect("RPUSH " + waiter.key(), pusher.call("RPUSH " + waiter.key() + " item"), List.of("1"));
             expect("BLPOP " + waiter.key(), Replies.next(waiter.talk()), List.of(waiter.key(), "item"));
         }
 

@@ -23,14 +23,14 @@ class UpClusterTest {
             assertThat(up.awaitLine(".*traffic on 4 nodes")).contains(" 0 misses, 0 old values, 0 errors");
 
             try (TestClient client = new TestClient(port)) {
-                String before = client.ask("DBSIZE");
+                String before = client.call("DBSIZE");
                 assertThat(before).matches(":[1-9]\\d{2,}\r\n");
                 ProcessHandle dead = ProcessHandle.of(primary).orElseThrow();
                 dead.destroyForcibly();
                 dead.onExit().join();
                 Program.until(
                         "the replica serves all keys",
-                        () -> client.ask("DBSIZE").equals(before));
+                        () -> client.call("DBSIZE").equals(before));
             }
         }
     }

@@ -56,7 +56,7 @@ class UpgradeTrialTest {
             site.servers.get(4).signal("STOP");
             Program.until(
                     "a log line about the old routers",
-                    () -> newRouters.get(0).toString().contains("of an older release: upgrade or stop it"));
+                    () -> newRouters.get(0).toString().contains("runs an older release: upgrade or stop it"));
             assertThat(servers.member(4).isInSync()).isTrue();
 
             for (Program router : oldRouters) {

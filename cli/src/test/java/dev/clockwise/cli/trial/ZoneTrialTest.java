@@ -2,8 +2,8 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.topology.document.Member;
 import java.util.ArrayList;
@@ -72,8 +72,8 @@ class ZoneTrialTest {
                     servers,
                     ledger,
                     2,
-                    node -> servers.proxies.get(node).become(Fault.DEAF),
-                    node -> servers.proxies.get(node).become(Fault.NONE));
+                    node -> servers.proxies.get(node).setFault(NetworkFault.DEAF),
+                    node -> servers.proxies.get(node).setFault(NetworkFault.NONE));
         }
         ledger.verify(ports.get(0));
         Program.until("equal copies", () -> servers.differences().isEmpty());

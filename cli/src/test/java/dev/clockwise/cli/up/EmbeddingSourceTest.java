@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -57,20 +57,20 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         try (TestClient talk = new TestClient(
                 URI.create(String.valueOf(topology.node(id).orElseThrow().address()))
                         .getPort())) {
-            return talk.ask(command).strip();
+            return talk.call(command).strip();
         }
     }
 
     /** A router that takes its file for a store would lower the fence of a mover. */
     @Test
-    void itIsAFileAndNoRemoteStore() throws Exception {
+    void sourceIsNotRemote() throws Exception {
         try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
             assertThat(source.isRemote()).isFalse();
         }
     }
 
     @Test
-    void theFileHasAddressesMeanwhileAndCanBeServedAgain() throws Exception {
+    void fileGetsAddressesWhileRunningAndCanBeServedAgain() throws Exception {
         Path file = write(1, 2);
         Topology written = TopologyDocument.read(file);
         for (int version : new int[] {3, 5}) {
@@ -88,16 +88,16 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
-    void anOrderedServerStaysOnlyIfAMoveNamesItAndTheEndCancelsTheMove() throws Exception {
+    void reservedServerStaysOnlyIfReferencedAndCloseCancelsTheMove() throws Exception {
         Path file = write(1, 1);
         Topology written = TopologyDocument.read(file);
-        TopologyName name = new TopologyName(file.toString());
+        TopologyLocation name = new TopologyLocation(file.toString());
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
             Revision before = source.current();
             Topology wanted = before.topology().plus(Node.of("new").withAddress("embedded"));
             ProcessHandle declined;
-            try (ServerOrder order = new ServerOrder()) {
-                String pid = ask(order.fill(name, wanted), "new", "INFO server")
+            try (ProvisioningClient order = new ProvisioningClient()) {
+                String pid = ask(order.provision(name, wanted), "new", "INFO server")
                         .replaceFirst("(?s).*process_id:(\\d+).*", "$1");
                 declined = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
             }
@@ -113,11 +113,11 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThat(ask(copying.next().orElseThrow(), "new", "PING")).isEqualTo("+PONG");
         }
         assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(4, written));
-        assertThat(ServerOrder.isPossibleFor(name)).isFalse();
+        assertThat(ProvisioningClient.isAvailableFor(name)).isFalse();
     }
 
     @Test
-    void aReplicatedFileBeginsAnewAtEachStartEvenAfterAnEdit() throws Exception {
+    void replicationIsResetAtEachStartEvenAfterAnEdit() throws Exception {
         Path file = write(1, 2);
         EmbeddingSource.open(file, new ReplicasOption(2)).close();
         assertThat(file).content().contains("replication:", "embedded").doesNotContain("127.0.0.1");
@@ -136,7 +136,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     /** That node's server may have keys, which the new ones lack. */
     @Test
-    void aNodeThatIsNotEmbeddedKeepsReplicationFromBeginningAnew() throws Exception {
+    void externalNodePreventsReplicationReset() throws Exception {
         Path file = write(1, 2);
         EmbeddingSource.open(file, new ReplicasOption(2)).close();
         Files.writeString(file, Files.readString(file).replaceFirst("embedded", "127.0.0.1:1"));
@@ -195,14 +195,14 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
-    void problemsAreToldAndTheTopologyStays() throws Exception {
+    void errorsAreReportedAndTopologyIsKept() throws Exception {
         assertThatThrownBy(() -> EmbeddingSource.open(write(1, 65))).hasMessageContaining("at most 64");
         try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
             var unused = source.watch(this);
             write(5, 65);
             assertThat(problems.take()).hasMessageContaining("at most 64 nodes may be embedded (was 65)");
             write(1, 1);
-            assertThat(problems.take()).hasMessageContaining("epoch must not run back");
+            assertThat(problems.take()).hasMessageContaining("epoch must not decrease");
             assertThat(source.current().topology()).isEqualTo(told.take());
             write(6, 2);
             assertThat(ask(told.take(), "n2", "PING")).isEqualTo("+PONG");
@@ -211,7 +211,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     @Test
     @Tag("long")
-    void serversOfNodesThatLeftMakeRoom() throws Exception {
+    void serversOfRemovedNodesAreStoppedAtTheLimit() throws Exception {
         long before = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers(address -> {})) {
             Topology wanted = TopologyDocument.read(write(1, 64));

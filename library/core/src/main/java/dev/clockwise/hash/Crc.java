@@ -7,11 +7,11 @@ final class Crc {
 
     private static final int POLYNOMIAL_16 = 0x1021;
 
-    /** What a byte in the upper half of a register of 16 bits becomes after eight shifts. */
+    /** The byte-wise lookup table for CRC-16. */
     private static final char[] TABLE_16 = table16();
 
-    /** The JDK's register is an object, which would be allocated for each key. */
-    private static final ThreadLocal<CRC32> REGISTER_32 = ThreadLocal.withInitial(CRC32::new);
+    /** Reused per thread to avoid allocating a {@link CRC32} for each key. */
+    private static final ThreadLocal<CRC32> THREAD_CRC32 = ThreadLocal.withInitial(CRC32::new);
 
     private Crc() {}
 
@@ -25,7 +25,7 @@ final class Crc {
     }
 
     static int crc32(byte[] bytes, int offset, int length) {
-        CRC32 crc = REGISTER_32.get();
+        CRC32 crc = THREAD_CRC32.get();
         crc.reset();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
@@ -36,8 +36,8 @@ final class Crc {
         for (int value = 0; value < table.length; value++) {
             int register = value << 8;
             for (int bit = 0; bit < 8; bit++) {
-                boolean divides = (register & 0x8000) != 0;
-                register = (register << 1) ^ (divides ? POLYNOMIAL_16 : 0);
+                boolean topBitSet = (register & 0x8000) != 0;
+                register = (register << 1) ^ (topBitSet ? POLYNOMIAL_16 : 0);
             }
             table[value] = (char) register;
         }

@@ -1,17 +1,17 @@
 package dev.clockwise.hash;
 
 /**
- * Which bytes of a digest form a number, and in which order.
+ * Selects the bytes of a digest that form a position, and their byte order.
  *
  * <p>Immutable and thread-safe.
  *
- * @param offset the first byte used, from 0
- * @param bytes how many bytes are used, from 1
- * @param order whether the first byte used is the most or the least significant
+ * @param offset the zero-based index of the first byte
+ * @param bytes the number of bytes, at least 1
+ * @param order the byte order
  */
 public record DigestCut(int offset, int bytes, Order order) {
 
-    /** The significance of the first byte of a number. */
+    /** A byte order. */
     public enum Order {
         /** The first byte is the most significant. */
         BIG,
@@ -32,41 +32,41 @@ public record DigestCut(int offset, int bytes, Order order) {
         }
     }
 
-    /** The whole digest of {@code function}, as a big-endian number. */
+    /** Returns a cut that reads the function's entire digest as a big-endian number. */
     public static DigestCut whole(HashFunction function) {
         return new DigestCut(0, function.digestBytes(), Order.BIG);
     }
 
-    /** The first {@code bytes} bytes, as a big-endian number. */
+    /** Returns a cut that reads the first {@code bytes} bytes as a big-endian number. */
     public static DigestCut first(int bytes) {
         return new DigestCut(0, bytes, Order.BIG);
     }
 
-    /** This cut with the other byte order. */
+    /** Returns a copy with little-endian byte order. */
     public DigestCut littleEndian() {
         return new DigestCut(offset, bytes, Order.LITTLE);
     }
 
-    /** The cut that follows {@code n} cuts of this length: how one digest gives several points. */
-    DigestCut after(int n) {
+    /** Returns this cut shifted by {@code n} times its length. Used to derive several points from one digest. */
+    DigestCut advance(int n) {
         return new DigestCut(offset + n * bytes, bytes, order);
     }
 
-    /** The byte of weight 256^{@code rank}, as an index into the digest. */
-    int index(int rank) {
-        return order == Order.BIG ? offset + bytes - 1 - rank : offset + rank;
+    /** Returns the digest index of a byte of the number, where 0 is the least significant byte. */
+    int index(int significance) {
+        return order == Order.BIG ? offset + bytes - 1 - significance : offset + significance;
     }
 
-    /** The low 64 bits of the number whose bytes of weight 256^{@code rank} and up are read. */
-    long word(byte[] digest, int rank) {
+    /** Reads up to 8 bytes of the number, skipping the given number of least significant bytes. */
+    long readLong(byte[] digest, int significance) {
         long word = 0;
-        for (int i = Math.min(rank + 8, bytes) - 1; i >= rank; i--) {
+        for (int i = Math.min(significance + 8, bytes) - 1; i >= significance; i--) {
             word = (word << 8) | (digest[index(i)] & 0xff);
         }
         return word;
     }
 
-    /** {@code offset:bytes:order}, for canonical texts. */
+    /** Returns the canonical form {@code offset:bytes:order}. */
     @Override
     public String toString() {
         return offset + ":" + bytes + ":" + (order == Order.BIG ? "big" : "little");

@@ -1,6 +1,6 @@
 package dev.clockwise.hash;
 
-/** The functions of Fowler, Noll and Vo (RFC 9923) over bytes. Stateless. */
+/** The Fowler-Noll-Vo hash functions (RFC 9923). Stateless. */
 final class Fnv {
 
     private static final int BASIS_32 = 0x811c9dc5;

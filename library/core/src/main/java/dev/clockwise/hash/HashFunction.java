@@ -4,20 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named hash function from bytes to a digest of fixed length.
+ * A named hash function that produces a fixed-length digest.
  *
- * <p>A digest is a row of bytes. A {@linkplain #isNumeric() numeric} function gives an integer, and its digest is that
- * integer in big-endian order. The numeric functions here allocate nothing. The others allocate each digest.
+ * <p>A {@linkplain #isNumeric() numeric} function produces an integer of up to 64 bits, and its digest is that integer
+ * in big-endian order. The built-in numeric functions do not allocate; the others allocate an array per digest.
  *
- * <p>The standard functions are the constants of this class. The module {@code clockwise-dialects} adds those of other
- * systems. A function equals only itself, so make it once. Immutable and thread-safe.
+ * <p>The standard functions are constants of this class, and the {@code clockwise-dialects} module adds those of other
+ * systems. Functions are compared by identity, so create each one only once. Immutable and thread-safe.
  */
 public final class HashFunction {
 
     /** XXH3, 64 bits, seed 0 (Yann Collet, xxHash 0.8): the hash of native placements. */
     public static final HashFunction XXH3_64 = ofNumber("xxh3_64", 64, Hash4j::xxh3);
 
-    /** XXH64, seed 0: the hash of Envoy. */
+    /** XXH64, seed 0, as used by Envoy. */
     public static final HashFunction XXH64 = ofNumber("xxh64", 64, Hash4j::xxh64);
 
     /** XXH32, seed 0. */
@@ -26,10 +26,13 @@ public final class HashFunction {
     /** MurmurHash3 x86, 32 bits, seed 0. */
     public static final HashFunction MURMUR3_32 = ofNumber("murmur3_32", 32, Hash4j::murmur3x32);
 
-    /** MurmurHash3 x64, 128 bits, seed 0; its digest is h1 then h2, each little-endian, as the reference writes it. */
+    /**
+     * MurmurHash3 x64, 128 bits, seed 0. The digest is h1 followed by h2, each little-endian, as in the reference
+     * implementation.
+     */
     public static final HashFunction MURMUR3_128 = ofDigest("murmur3_128", 128, Hash4j::murmur3x128);
 
-    /** CRC-16/XMODEM (polynomial 0x1021, from 0, not reflected), as Redis Cluster uses it. */
+    /** CRC-16/XMODEM (polynomial 0x1021, initial value 0, not reflected), as used by Redis Cluster. */
     public static final HashFunction CRC16 = ofNumber("crc16", 16, Crc::crc16);
 
     /** CRC-32 as in zlib (ISO 3309). */
@@ -56,15 +59,15 @@ public final class HashFunction {
     /** SHA-256 (FIPS 180-4). */
     public static final HashFunction SHA256 = ofDigest("sha256", 256, JdkDigest.SHA_256::of);
 
-    /** The code of a function that gives an integer. It must be thread-safe. */
+    /** The implementation of a hash function that returns an integer. Must be thread-safe. */
     public interface Numeric {
-        /** The hash of a range of bytes. Bits above the length of the digest are ignored. */
+        /** Hashes a byte range. Result bits beyond the digest length are ignored. */
         long of(byte[] bytes, int offset, int length);
     }
 
-    /** The code of a function that gives a row of bytes. It must be thread-safe. */
+    /** The implementation of a hash function that returns a byte array. Must be thread-safe. */
     public interface Digest {
-        /** The digest of a range of bytes, in a new array. */
+        /** Hashes a byte range and returns the digest in a new array. */
         byte[] of(byte[] bytes, int offset, int length);
     }
 
@@ -80,17 +83,22 @@ public final class HashFunction {
         this.digest = digest;
     }
 
-    /** A function that gives an integer of 1 to 64 bits. Fingerprints hold the name, so it must be unique. */
-    public static HashFunction ofNumber(String name, int bits, Numeric code) {
-        return new HashFunction(name, bits, code, null);
+    /**
+     * Creates a function that returns an integer of 1 to 64 bits. The name must be unique because it is part of
+     * fingerprints.
+     */
+    public static HashFunction ofNumber(String name, int bits, Numeric implementation) {
+        return new HashFunction(name, bits, implementation, null);
     }
 
-    /** A function that gives more than 64 bits. Fingerprints hold the name, so it must be unique. */
-    public static HashFunction ofDigest(String name, int bits, Digest code) {
-        return new HashFunction(name, bits, null, code);
+    /**
+     * Creates a function that returns more than 64 bits. The name must be unique because it is part of fingerprints.
+     */
+    public static HashFunction ofDigest(String name, int bits, Digest implementation) {
+        return new HashFunction(name, bits, null, implementation);
     }
 
-    /** The constants of this class. */
+    /** Returns all functions declared as constants of this class. */
     public static List<HashFunction> standard() {
         return List.of(
                 XXH3_64,
@@ -109,26 +117,28 @@ public final class HashFunction {
                 SHA256);
     }
 
-    /** The length of a digest, in bytes. */
+    /** Returns the digest length in bytes. */
     public int digestBytes() {
         return (bits + 7) / 8;
     }
 
     /**
-     * How many bits of a digest, read as a big-endian number, its values use: they are below 2^bits, and the bits above
-     * are 0. Eight for each byte of the digest, but for functions that leave some out.
+     * Returns the number of significant bits: read as a big-endian number, every digest is below 2^bits. For most
+     * functions this is 8 times {@link #digestBytes()}.
      */
     public int bits() {
         return bits;
     }
 
-    /** Whether the digest is one integer of at most 64 bits, given by {@link #number} without allocation. */
+    /**
+     * Returns whether the digest is an integer of at most 64 bits, which {@link #number} returns without allocating.
+     */
     public boolean isNumeric() {
         return numeric != null;
     }
 
     /**
-     * The digest of a range of bytes as one unsigned integer. O(length).
+     * Hashes a byte range to an unsigned integer.
      *
      * @throws IllegalStateException if the function is not {@linkplain #isNumeric() numeric}
      */
@@ -140,22 +150,22 @@ public final class HashFunction {
         return numeric.of(bytes, offset, length) & (-1L >>> (64 - 8 * digestBytes()));
     }
 
-    /** The digest of a range of bytes, {@link #digestBytes()} long. O(length). */
+    /** Hashes a byte range to a digest of {@link #digestBytes()} bytes. */
     public byte[] digest(byte[] bytes, int offset, int length) {
         return digest == null ? bigEndian(bytes, offset, length) : digest.of(bytes, offset, length);
     }
 
     private byte[] bigEndian(byte[] bytes, int offset, int length) {
         long number = number(bytes, offset, length);
-        byte[] row = new byte[digestBytes()];
-        for (int i = row.length - 1; i >= 0; i--) {
-            row[i] = (byte) number;
+        byte[] result = new byte[digestBytes()];
+        for (int i = result.length - 1; i >= 0; i--) {
+            result[i] = (byte) number;
             number >>>= 8;
         }
-        return row;
+        return result;
     }
 
-    /** The name as documents spell it: lower case. */
+    /** Returns the lowercase name used in topology documents. */
     @Override
     public String toString() {
         return name;

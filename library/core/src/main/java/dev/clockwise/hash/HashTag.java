@@ -3,36 +3,41 @@ package dev.clockwise.hash;
 import java.util.Locale;
 
 /**
- * Two characters that enclose the part of a key that is hashed, so that keys with the same part lie together.
+ * A pair of delimiters that selects the part of a key to hash, so that related keys share a node.
  *
- * <p>The part is what lies between the first {@code open} in the key and the first {@code close} after it. It is hashed
- * where it has a byte or more; otherwise the whole key is. That is the rule of Redis Cluster (Redis Cluster
- * specification, "Hash tags"), whose tag is {@link #BRACES}, and of twemproxy, whose users choose the two characters.
- * They may be the same. Some clients treat an empty part in another way: {@link Empty}. Immutable and thread-safe. O(length) a key, but for {@link Empty#REACHES_ON}, whose worst is O(length × lines); allocates nothing.
+ * <p>The hashed part is the text between the first {@code open} and the first {@code close} after it. If it is missing
+ * or empty, the whole key is hashed. This is the rule of Redis Cluster (see "Hash tags" in its specification), which
+ * uses {@link #BRACES}, and of twemproxy, where the delimiters are configurable and may be identical. Some clients
+ * handle an empty tag differently; see {@link Empty}.
  *
- * @param open the character before the part, of printable ASCII
- * @param close the character after the part, of printable ASCII
- * @param empty what happens where nothing lies between them
+ * <p>Matching does not allocate and is O(length), or O(length × lines) in the worst case with {@link Empty#REACHES_ON}.
+ * Immutable and thread-safe.
+ *
+ * @param open the opening delimiter, a printable ASCII character
+ * @param close the closing delimiter, a printable ASCII character
+ * @param empty how to handle an empty tag
  */
 public record HashTag(char open, char close, Empty empty) {
 
-    /** The tag of Redis Cluster: a part in braces, as in {@code {user1000}.following}. */
+    /** The delimiters used by Redis Cluster, as in {@code {user1000}.following}. */
     public static final HashTag BRACES = new HashTag('{', '}');
 
-    /** What happens where {@code close} follows {@code open} at once. */
+    /** How to handle a key in which {@code close} immediately follows {@code open}. */
     public enum Empty {
         /** The whole key is hashed. */
         WHOLE_KEY,
         /**
-         * That {@code close} is the first character of the part, which reaches on to the next. A part never reaches
-         * beyond a line: where it would, the next {@code open} is tried. It is what the regular expression
-         * <code>\{(.+?)\}</code> finds, which ShardedJedis uses.
+         * The tag includes that {@code close} and extends to the next one. A tag cannot span lines; if it would, the
+         * next {@code open} is tried. This matches the regular expression <code>\{(.+?)\}</code> used by ShardedJedis.
          */
         REACHES_ON,
-        /** The part lies between them and the next {@code close}, and may again be empty: cluster-key-slot of npm. */
+        /**
+         * The tag is the possibly empty text between that {@code close} and the next one, as in the npm package
+         * cluster-key-slot.
+         */
         SKIPPED;
 
-        /** The word that {@link HashTag#toString} adds, such as {@code reaches-on}. */
+        /** Returns the name that {@link HashTag#toString} appends, such as {@code reaches-on}. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -46,12 +51,12 @@ public record HashTag(char open, char close, Empty empty) {
      */
     public HashTag {
         if (!isPrintable(open) || !isPrintable(close)) {
-            throw refusal("" + open + close);
+            throw invalidTag("" + open + close);
         }
     }
 
     /**
-     * A tag by the rule of Redis Cluster.
+     * Creates a hash tag that handles empty tags like Redis Cluster.
      *
      * @throws IllegalArgumentException if a character is not printable ASCII
      */
@@ -60,22 +65,22 @@ public record HashTag(char open, char close, Empty empty) {
     }
 
     /**
-     * The tag whose two characters {@code text} holds, such as <code>{}</code>, perhaps followed by a blank and the
-     * word of another rule for empty parts, such as <code>{} reaches-on</code>.
+     * Parses two delimiters, such as <code>{}</code>, optionally followed by a space and an {@link Empty} mode, such as
+     * <code>{} reaches-on</code>.
      *
-     * @throws IllegalArgumentException if it does not hold two characters of printable ASCII, or the word is unknown
+     * @throws IllegalArgumentException if the delimiters are not two printable ASCII characters or the mode is unknown
      */
     public static HashTag parse(String text) {
         if (text.length() < 2) {
-            throw refusal(text);
+            throw invalidTag(text);
         }
-        String word = text.substring(2);
+        String modeSuffix = text.substring(2);
         for (Empty empty : Empty.values()) {
-            if (word.equals(suffix(empty))) {
+            if (modeSuffix.equals(suffix(empty))) {
                 return new HashTag(text.charAt(0), text.charAt(1), empty);
             }
         }
-        throw refusal(text);
+        throw invalidTag(text);
     }
 
     private static String suffix(Empty empty) {
@@ -86,32 +91,30 @@ public record HashTag(char open, char close, Empty empty) {
         return character >= ' ' && character <= '~';
     }
 
-    private static IllegalArgumentException refusal(String was) {
+    private static IllegalArgumentException invalidTag(String text) {
         return new IllegalArgumentException(
-                "hash tag must be two characters of printable ASCII, such as {} (was \"" + was + "\")");
+                "hash tag must be two characters of printable ASCII, such as {} (was \"" + text + "\")");
     }
 
-    /**
-     * Where the hashed part of the key from {@code offset} to {@code end} starts: {@code offset} if that is the whole
-     * key.
-     */
+    /** Returns the start index of the hashed part, or {@code offset} if the whole key is hashed. */
     int start(byte[] bytes, int offset, int end) {
-        int before = indexOf(open, bytes, offset, end);
+        int openIndex = indexOf(open, bytes, offset, end);
         if (empty == Empty.REACHES_ON) {
-            while (before >= 0 && closeInLine(bytes, before + 1, end) < 0) {
-                before = indexOf(open, bytes, before + 1, end);
+            while (openIndex >= 0 && indexOfCloseOnLine(bytes, openIndex + 1, end) < 0) {
+                openIndex = indexOf(open, bytes, openIndex + 1, end);
             }
-            return before < 0 ? offset : before + 1;
+            return openIndex < 0 ? offset : openIndex + 1;
         }
-        int after = before < 0 ? before : indexOf(close, bytes, before + 1, end);
-        if (after > before + 1) {
-            return before + 1;
+        int closeIndex = openIndex < 0 ? openIndex : indexOf(close, bytes, openIndex + 1, end);
+        if (closeIndex > openIndex + 1) {
+            return openIndex + 1;
         }
-        boolean goesOn = empty == Empty.SKIPPED && after >= 0 && indexOf(close, bytes, after + 1, end) >= 0;
-        return goesOn ? after + 1 : offset;
+        boolean skipsEmptyTag =
+                empty == Empty.SKIPPED && closeIndex >= 0 && indexOf(close, bytes, closeIndex + 1, end) >= 0;
+        return skipsEmptyTag ? closeIndex + 1 : offset;
     }
 
-    /** Where the hashed part ends that {@link #start} found. */
+    /** Returns the exclusive end index of the hashed part found by {@link #start}. */
     int end(byte[] bytes, int offset, int end, int start) {
         if (start == offset) {
             return end;
@@ -119,8 +122,8 @@ public record HashTag(char open, char close, Empty empty) {
         return indexOf(close, bytes, empty == Empty.REACHES_ON ? start + 1 : start, end);
     }
 
-    /** The index of the first {@code close} after the byte at {@code start}, or -1 where the line ends before it. */
-    private int closeInLine(byte[] bytes, int start, int end) {
+    /** Returns the index of the first {@code close} after index {@code start}, or -1 if the line ends first. */
+    private int indexOfCloseOnLine(byte[] bytes, int start, int end) {
         for (int i = start; i < end && !isLineEnd(bytes, i, end); i++) {
             if (i > start && bytes[i] == close) {
                 return i;
@@ -129,13 +132,13 @@ public record HashTag(char open, char close, Empty empty) {
         return -1;
     }
 
-    /** Whether a character begins here that Java's regular expressions take for the end of a line. */
-    private static boolean isLineEnd(byte[] bytes, int at, int end) {
-        return switch (bytes[at] & 0xff) {
+    /** Returns whether a line terminator, as defined by {@code java.util.regex}, starts at the index. */
+    private static boolean isLineEnd(byte[] bytes, int index, int end) {
+        return switch (bytes[index] & 0xff) {
             case '\n', '\r' -> true;
-            case 0xc2 -> at + 1 < end && (bytes[at + 1] & 0xff) == 0x85; // U+0085
+            case 0xc2 -> index + 1 < end && (bytes[index + 1] & 0xff) == 0x85; // U+0085
             case 0xe2 -> // U+2028 and U+2029
-                at + 2 < end && (bytes[at + 1] & 0xff) == 0x80 && (bytes[at + 2] & 0xfe) == 0xa8;
+                index + 2 < end && (bytes[index + 1] & 0xff) == 0x80 && (bytes[index + 2] & 0xfe) == 0xa8;
             default -> false;
         };
     }
@@ -150,8 +153,8 @@ public record HashTag(char open, char close, Empty empty) {
     }
 
     /**
-     * The two characters, and the word of the rule for empty parts unless it is the usual; {@link #parse} reads it
-     * back.
+     * Returns the form accepted by {@link #parse}: the delimiters, followed by the {@link Empty} mode unless it is the
+     * default.
      */
     @Override
     public String toString() {

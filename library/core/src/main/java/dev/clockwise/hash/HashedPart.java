@@ -1,9 +1,10 @@
 package dev.clockwise.hash;
 
 /**
- * The range of a key's bytes that is hashed: the whole key, its tag prefix, or what its {@linkplain HashTag hash tag} encloses.
+ * The byte range of a key that is hashed: the whole key, its tag prefix, or the content of its
+ * {@linkplain HashTag hash tag}.
  *
- * @param offset the first byte hashed, as an index into the array that holds the key
- * @param length how many bytes are hashed, from 0
+ * @param offset the index of the first hashed byte in the array that contains the key
+ * @param length the number of hashed bytes, possibly 0
  */
 public record HashedPart(int offset, int length) {}

@@ -3,7 +3,7 @@ package dev.clockwise.hash;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** A digest algorithm of the JDK, one instance a thread: looking one up costs more than a short digest. */
+/** Caches one {@link MessageDigest} per thread, because looking one up costs more than hashing a short key. */
 final class JdkDigest {
 
     static final JdkDigest MD5 = new JdkDigest("MD5");
@@ -26,7 +26,7 @@ final class JdkDigest {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(algorithm + " is part of every Java platform, but not of this one", e);
+            throw new IllegalStateException("this JVM does not provide the required " + algorithm + " algorithm", e);
         }
     }
 }

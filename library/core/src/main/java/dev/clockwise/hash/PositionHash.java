@@ -13,20 +13,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How bytes become a position: a hash function, the cut of its digest, and the space whose size the number is taken
- * modulo; for keys, also the hash tag and the tag prefixes that name the part which is hashed, and the prefix that is hashed before it, if
- * there are any; and whether positions are in the order of signed numbers.
+ * Maps bytes to a position in a hash space. It applies a hash function, selects bytes of the digest (the <em>cut</em>),
+ * and takes the result modulo the size of the space.
  *
- * <p>Two placements can be compared exactly when their keys have equal position hashes. Immutable and thread-safe. O(length) a call; allocates nothing for {@linkplain HashFunction#isNumeric() numeric} functions in
- * {@linkplain Space#isNarrow() narrow} spaces without a prefix.
+ * <p>Optionally, a hash tag or tag prefixes select the part of a key to hash, a fixed prefix is prepended before
+ * hashing, and hash values are ordered as signed numbers.
+ *
+ * <p>Two placements can be compared exactly only if their position hashes are equal. Hashing does not allocate for a
+ * {@linkplain HashFunction#isNumeric() numeric} function with no prefix and a space of at most 2^64. Immutable and
+ * thread-safe.
  */
 public final class PositionHash {
 
-    /** XXH3-64 of the bytes, whole: the key hash of native placements. */
+    /** The key hash of native placements: XXH3-64 of the whole key. */
     public static final PositionHash NATIVE = new PositionHash(
             HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, null, "", false);
 
-    /** The slot of a key in Redis Cluster: CRC-16 of its part in braces, or of the whole key, modulo 16384. */
+    /** The Redis Cluster slot function: CRC-16 of the hash tag or the whole key, modulo 16384. */
     public static final PositionHash REDIS_CLUSTER =
             of(HashFunction.CRC16, Space.modulus(16_384)).withTag(HashTag.BRACES);
 
@@ -35,34 +38,35 @@ public final class PositionHash {
     private final Space space;
     private final @Nullable HashTag tag;
 
-    /** Null where there are none, so that such lookups skip them with one test. */
+    /** Null if there are none, so that lookups can skip them with a single check. */
     private final @Nullable TagPrefixes tagPrefixes;
 
     private final String prefix;
     private final boolean signed;
 
-    /** The prefix in UTF-8; empty where there is none. */
+    /** The prefix in UTF-8; empty if there is none. */
     private final byte[] prefixBytes;
 
-    /** The size in 64 bits; 0 stands for 2^64 or more. */
+    /** The size of the space, or 0 if it is 2^64 or more. */
     private final long modulus;
-    /** size - 1 where the size is a power of two, in two words; both words unused otherwise. */
+    /** Whether the size is a power of two, so that {@code maskHigh} and {@code maskLow} can replace the modulo. */
     private final boolean powerOfTwo;
 
-    /** The greatest bit of the space where positions are signed, in two words; 0 otherwise. */
+    /** Together with {@code signLow}, the top bit of the space if positions are signed; otherwise 0. */
     private final long signHigh;
 
     private final long signLow;
     private final long maskHigh;
     private final long maskLow;
-    /** The cut of a numeric digest as a shift and a mask. */
+    /** Together with {@code cutMask}, applies the cut to a numeric digest. */
     private final int shift;
 
     private final long cutMask;
-    private final boolean reversed;
+    private final boolean littleEndian;
 
     /**
-     * Whether a position is XXH3-64 as it is: called by name, so that other functions in the same JVM cannot slow it.
+     * Whether a position is the unmodified XXH3-64 hash. That case uses a static call, which stays fast even if the JVM
+     * also runs other hash functions.
      */
     private final boolean plainXxh3;
 
@@ -91,7 +95,7 @@ public final class PositionHash {
         this.maskLow = space.last().low();
         this.shift = 8 * Math.max(0, function.digestBytes() - cut.offset() - cut.bytes());
         this.cutMask = cut.bytes() >= 8 ? -1L : (1L << (8 * cut.bytes())) - 1;
-        this.reversed = cut.order() == DigestCut.Order.LITTLE;
+        this.littleEndian = cut.order() == DigestCut.Order.LITTLE;
         this.plainXxh3 = function == HashFunction.XXH3_64
                 && cut.equals(DigestCut.whole(function))
                 && space.equals(Space.BITS_64)
@@ -99,9 +103,9 @@ public final class PositionHash {
     }
 
     /**
-     * The position hash of these three parts.
+     * Creates a position hash.
      *
-     * @throws IllegalArgumentException if the cut reaches beyond the digest
+     * @throws IllegalArgumentException if the cut extends beyond the digest
      */
     public static PositionHash of(HashFunction function, DigestCut cut, Space space) {
         if ((long) cut.offset() + cut.bytes() > function.digestBytes()) {
@@ -111,135 +115,135 @@ public final class PositionHash {
         return new PositionHash(function, cut, space, null, null, "", false);
     }
 
-    /** The whole digest of {@code function}, modulo the size of {@code space}. */
+    /** Creates a position hash that uses the entire digest. */
     public static PositionHash of(HashFunction function, Space space) {
         return of(function, DigestCut.whole(function), space);
     }
 
-    /** This hash with keys hashed by the part that {@code tag} encloses; with whole keys where it is null. */
+    /** Returns a copy that uses the given hash tag, or hashes whole keys if it is null. */
     public PositionHash withTag(@Nullable HashTag tag) {
         return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
     }
 
     /**
-     * This hash with key prefixes that each count as one hash tag. A key that begins with one is hashed by that prefix
-     * alone, whatever tag it has. The longest prefix wins. Their order does not matter.
+     * Returns a copy with key prefixes that act like hash tags: a key that starts with one is hashed by that prefix
+     * alone, even if it also has a hash tag. The longest match wins, regardless of order.
      *
-     * @throws IllegalArgumentException if there are more than 64, or one is not 1 to 128 characters of printable ASCII
-     *     without blanks
+     * @throws IllegalArgumentException if there are more than 64 prefixes, or one is not 1 to 128 printable ASCII
+     *     characters without whitespace
      */
     public PositionHash withTagPrefixes(Collection<String> prefixes) {
         return new PositionHash(
                 function, cut, space, tag, prefixes.isEmpty() ? null : TagPrefixes.of(prefixes), prefix, signed);
     }
 
-    /** This hash modulo the size of another space. */
+    /** Returns a copy that maps into the given space. */
     public PositionHash withSpace(Space space) {
         return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, false).withSigned(signed);
     }
 
-    /** This hash with a prefix that is hashed before each key, or its part; with none where it is empty. */
+    /** Returns a copy that prepends {@code prefix} to the hashed part of each key. An empty string means no prefix. */
     public PositionHash withPrefix(String prefix) {
         return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
     }
 
     /**
-     * This hash with positions in the order of signed numbers, or not: with the greatest bit of the space turned.
+     * Returns a copy that orders hash values as signed or unsigned numbers. Signed order flips the top bit of each
+     * position.
      *
-     * @throws IllegalArgumentException if the size of the space is no power of two, or 1
+     * @throws IllegalArgumentException if {@code signed} is true and the size of the space is 1 or not a power of two
      */
     public PositionHash withSigned(boolean signed) {
         if (signed && (!powerOfTwo || space.size().bitLength() < 2)) {
             throw new IllegalArgumentException(
-                    "signed positions need a space whose size is a power of two from 2 (was " + space + ")");
+                    "signed positions need a space whose size is a power of two and at least 2 (was " + space + ")");
         }
         return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
     }
 
-    /** The hash function. */
+    /** Returns the hash function. */
     public HashFunction function() {
         return function;
     }
 
-    /** The cut of the digest. */
+    /** Returns the digest bytes that form the position. */
     public DigestCut cut() {
         return cut;
     }
 
-    /** The space of the positions. */
+    /** Returns the space of the positions. */
     public Space space() {
         return space;
     }
 
-    /** The hash tag of keys; null where the whole key is hashed. */
+    /** Returns the hash tag, or null if none is used. */
     public @Nullable HashTag tag() {
         return tag;
     }
 
-    /** The key prefixes that each count as one hash tag, sorted. */
+    /** Returns the {@linkplain #withTagPrefixes tag prefixes}, sorted. */
     public List<String> tagPrefixes() {
         return tagPrefixes == null ? List.of() : tagPrefixes.texts;
     }
 
-    /** The length of the tag prefix by which the key that is a range of bytes is hashed; 0 if it has none. */
+    /** Returns the length of the longest tag prefix that the key starts with, or 0 if none matches. */
     public int tagPrefixLength(byte[] bytes, int offset, int length) {
         return tagPrefixes == null ? 0 : tagPrefixes.match(bytes, offset, length);
     }
 
-    /** What is hashed before each key, or its part; empty where nothing is. */
+    /** Returns the prefix prepended before hashing, or an empty string. */
     public String prefix() {
         return prefix;
     }
 
-    /** Whether positions are in the order of signed numbers. */
+    /** Returns whether hash values are ordered as signed numbers. */
     public boolean isSigned() {
         return signed;
     }
 
     /**
-     * The position of a number that the function gives: the number itself, or, where positions are in the order of
-     * signed numbers, so many above the least of them.
+     * Converts a hash value to a position. Unsigned values are unchanged; signed values are shifted so that the minimum
+     * maps to 0.
      *
-     * @throws IllegalArgumentException if the number is not among those of this hash
+     * @throws IllegalArgumentException if the value is out of range
      */
     public Position position(BigInteger number) {
-        BigInteger position = number.add(zero());
+        BigInteger position = number.add(positionOfZero());
         if (position.signum() < 0 || position.compareTo(space.size()) >= 0) {
-            throw new IllegalArgumentException("a number of this hash must be from " + zero().negate() + " to "
-                    + number(space.last()) + " (was " + number + ")");
+            throw new IllegalArgumentException("a hash value must be from "
+                    + positionOfZero().negate() + " to " + number(space.last()) + " (was " + number + ")");
         }
         return Position.of(position);
     }
 
-    /** The number whose position this is; signed where positions are in that order. */
+    /** Converts a position to its hash value, which may be negative if this hash is signed. */
     public BigInteger number(Position position) {
-        return position.toBigInteger().subtract(zero());
+        return position.toBigInteger().subtract(positionOfZero());
     }
 
-    /** The position of the number 0. */
-    private BigInteger zero() {
+    private BigInteger positionOfZero() {
         return signed ? space.size().shiftRight(1) : BigInteger.ZERO;
     }
 
     /**
-     * How many different numbers the cut can give, before they are taken modulo the space: 256^bytes, or fewer where it
-     * has the {@linkplain HashFunction#bits() unused} bits of the digest at its upper end.
+     * Returns the number of distinct values before the modulo is applied: 256^bytes of the cut, or fewer if its top
+     * bits are {@linkplain HashFunction#bits() unused} by the function.
      */
     public BigInteger range() {
         return BigInteger.ONE.shiftLeft(8 * cut.bytes() - unusedUpperBits());
     }
 
     private int unusedUpperBits() {
-        int before = cut.order() == DigestCut.Order.BIG ? 8 * cut.offset() : 8 * function.digestBytes();
+        int skippedBits = cut.order() == DigestCut.Order.BIG ? 8 * cut.offset() : 8 * function.digestBytes();
         int unused = 8 * function.digestBytes() - function.bits();
-        return Math.min(8 * cut.bytes(), Math.max(0, unused - before));
+        return Math.min(8 * cut.bytes(), Math.max(0, unused - skippedBits));
     }
 
-    /** The part that is hashed of the key that is a range of bytes. O(length). */
+    /** Returns the part of a key that is hashed. */
     public HashedPart hashedPart(byte[] bytes, int offset, int length) {
-        int prefixed = tagPrefixLength(bytes, offset, length);
-        if (prefixed > 0) {
-            return new HashedPart(offset, prefixed);
+        int prefixLength = tagPrefixLength(bytes, offset, length);
+        if (prefixLength > 0) {
+            return new HashedPart(offset, prefixLength);
         }
         if (tag == null) {
             return new HashedPart(offset, length);
@@ -248,109 +252,111 @@ public final class PositionHash {
         return new HashedPart(start, tag.end(bytes, offset, offset + length, start) - start);
     }
 
-    /** The whole digest of the {@linkplain #hashedPart hashed part} of the key that is a range of bytes. */
+    /** Returns the full digest of a key's {@linkplain #hashedPart hashed part}. */
     public byte[] digest(byte[] bytes, int offset, int length) {
         HashedPart part = hashedPart(bytes, offset, length);
         if (prefixBytes.length > 0) {
-            byte[] whole = prefixed(bytes, part.offset(), part.length());
-            return function.digest(whole, 0, whole.length);
+            byte[] input = prependPrefix(bytes, part.offset(), part.length());
+            return function.digest(input, 0, input.length);
         }
         return function.digest(bytes, part.offset(), part.length());
     }
 
-    private byte[] prefixed(byte[] bytes, int offset, int length) {
-        byte[] whole = Arrays.copyOf(prefixBytes, prefixBytes.length + length);
-        System.arraycopy(bytes, offset, whole, prefixBytes.length, length);
-        return whole;
+    private byte[] prependPrefix(byte[] bytes, int offset, int length) {
+        byte[] input = Arrays.copyOf(prefixBytes, prefixBytes.length + length);
+        System.arraycopy(bytes, offset, input, prefixBytes.length, length);
+        return input;
     }
 
     /**
-     * The position of the key that is a range of bytes in a {@linkplain Space#isNarrow() narrow} space, as an unsigned
-     * integer; in a wide space, the lower 64 bits of the position.
+     * Returns the position of a key as an unsigned long. If the space is larger than 2^64, returns its lower 64 bits.
      */
     public long positionAsLong(byte[] bytes, int offset, int length) {
-        int prefixed = tagPrefixLength(bytes, offset, length);
-        if (prefixed > 0) {
-            return partNarrow(bytes, offset, prefixed);
+        int prefixLength = tagPrefixLength(bytes, offset, length);
+        if (prefixLength > 0) {
+            return hashWithPrefix(bytes, offset, prefixLength);
         }
         if (tag == null) {
-            return partNarrow(bytes, offset, length);
+            return hashWithPrefix(bytes, offset, length);
         }
         int start = tag.start(bytes, offset, offset + length);
-        return partNarrow(bytes, start, tag.end(bytes, offset, offset + length, start) - start);
+        return hashWithPrefix(bytes, start, tag.end(bytes, offset, offset + length, start) - start);
     }
 
-    /** The position of the key that is a range of bytes. */
+    /** Returns the position of the key in the given byte range. */
     public Position position(byte[] bytes, int offset, int length) {
         return space.isNarrow()
                 ? Position.of(positionAsLong(bytes, offset, length))
-                : wideOf(digest(bytes, offset, length), cut);
+                : digestToPosition(digest(bytes, offset, length), cut);
     }
 
     /**
-     * Gives {@code count} points of a label to {@code into}. They are consecutive cuts of its digest. A label is hashed
-     * whole, whatever the tag.
+     * Hashes a ring point's label and passes {@code count} positions, taken from consecutive cuts of the digest, to the
+     * consumer. Hash tags are ignored.
      */
-    public void positions(byte[] bytes, int offset, int length, int count, Consumer<Position> into) {
+    public void positions(byte[] bytes, int offset, int length, int count, Consumer<Position> consumer) {
         if (count == 1 && space.isNarrow()) {
-            into.accept(Position.of(wholeNarrow(bytes, offset, length)));
+            consumer.accept(Position.of(hashToLong(bytes, offset, length)));
             return;
         }
         byte[] digest = function.digest(bytes, offset, length);
         for (int i = 0; i < count; i++) {
-            into.accept(space.isNarrow() ? Position.of(narrowOf(digest, cut.after(i))) : wideOf(digest, cut.after(i)));
+            consumer.accept(
+                    space.isNarrow()
+                            ? Position.of(digestToLong(digest, cut.advance(i)))
+                            : digestToPosition(digest, cut.advance(i)));
         }
     }
 
-    private long partNarrow(byte[] bytes, int offset, int length) {
+    private long hashWithPrefix(byte[] bytes, int offset, int length) {
         return prefixBytes.length == 0
-                ? wholeNarrow(bytes, offset, length)
-                : wholeNarrow(prefixed(bytes, offset, length), 0, prefixBytes.length + length);
+                ? hashToLong(bytes, offset, length)
+                : hashToLong(prependPrefix(bytes, offset, length), 0, prefixBytes.length + length);
     }
 
-    private long wholeNarrow(byte[] bytes, int offset, int length) {
+    private long hashToLong(byte[] bytes, int offset, int length) {
         if (plainXxh3) {
             return Hash4j.xxh3(bytes, offset, length);
         }
         return function.isNumeric()
                 ? reduce(cutNumber(function.number(bytes, offset, length)))
-                : narrowOf(function.digest(bytes, offset, length), cut);
+                : digestToLong(function.digest(bytes, offset, length), cut);
     }
 
     private long cutNumber(long number) {
         long value = (number >>> shift) & cutMask;
-        return reversed ? Long.reverseBytes(value) >>> (64 - 8 * cut.bytes()) : value;
+        return littleEndian ? Long.reverseBytes(value) >>> (64 - 8 * cut.bytes()) : value;
     }
 
-    /** {@code value} modulo the size of the space, which {@code value} may be far below. */
+    /** Returns {@code value} modulo the size of the space, which may exceed 64 bits. */
     private long reduce(long value) {
         return powerOfTwo ? (value & maskLow) ^ signLow : modulus == 0 ? value : Long.remainderUnsigned(value, modulus);
     }
 
-    private long narrowOf(byte[] digest, DigestCut part) {
+    private long digestToLong(byte[] digest, DigestCut part) {
         if (powerOfTwo || part.bytes() <= 8) {
-            return reduce(part.word(digest, 0));
+            return reduce(part.readLong(digest, 0));
         }
-        return numberOf(digest, part).mod(space.size()).longValue();
+        return digestToBigInteger(digest, part).mod(space.size()).longValue();
     }
 
-    private Position wideOf(byte[] digest, DigestCut part) {
+    private Position digestToPosition(byte[] digest, DigestCut part) {
         if (powerOfTwo) {
-            long high = (part.word(digest, 8) & maskHigh) ^ signHigh;
-            return new Position(high, (part.word(digest, 0) & maskLow) ^ signLow);
+            long high = (part.readLong(digest, 8) & maskHigh) ^ signHigh;
+            return new Position(high, (part.readLong(digest, 0) & maskLow) ^ signLow);
         }
-        return space.wrap(numberOf(digest, part));
+        return space.wrap(digestToBigInteger(digest, part));
     }
 
-    private static BigInteger numberOf(byte[] digest, DigestCut part) {
-        byte[] big = new byte[part.bytes()];
-        for (int rank = 0; rank < big.length; rank++) {
-            big[big.length - 1 - rank] = digest[part.index(rank)];
+    private static BigInteger digestToBigInteger(byte[] digest, DigestCut part) {
+        byte[] bigEndian = new byte[part.bytes()];
+        for (int rank = 0; rank < bigEndian.length; rank++) {
+            bigEndian[bigEndian.length - 1 - rank] = digest[part.index(rank)];
         }
-        return new BigInteger(1, big);
+        return new BigInteger(1, bigEndian);
     }
 
-    /** Whether {@code other} gives the same position for every key. */
+    /** Returns whether {@code other} has the same settings and therefore maps every key to the same position. */
     @Override
     public boolean equals(Object other) {
         return other instanceof PositionHash hash
@@ -368,14 +374,13 @@ public final class PositionHash {
         return Objects.hash(function, cut, space, tag, tagPrefixes(), prefix, signed);
     }
 
-    /**
-     * {@code function[offset:bytes:order] mod size}, then {@code signed}, the tag, the tag prefixes and the prefix where they are, for
-     * people and canonical texts.
-     */
+    /** Returns the canonical form {@code function[offset:bytes:order] mod size}, followed by any optional settings. */
     @Override
     public String toString() {
         return function + "[" + cut + "] mod " + space + (signed ? " signed" : "") + (tag == null ? "" : " tag " + tag)
-                + tagPrefixes().stream().map(each -> " tag-prefix " + each).collect(Collectors.joining())
+                + tagPrefixes().stream()
+                        .map(tagPrefix -> " tag-prefix " + tagPrefix)
+                        .collect(Collectors.joining())
                 + (prefix.isEmpty() ? "" : " prefix " + prefix);
     }
 }

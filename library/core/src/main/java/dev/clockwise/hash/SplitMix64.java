@@ -1,8 +1,8 @@
 package dev.clockwise.hash;
 
 /**
- * The mixing of SplitMix64 (Steele, Lea, Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014, DOI
- * 10.1145/2660193.2660195): one to one, and each bit of the result depends on all bits of the input. Stateless.
+ * The SplitMix64 mixing function, a bijection in which every output bit depends on every input bit (Steele, Lea, Flood,
+ * "Fast splittable pseudorandom number generators", OOPSLA 2014, DOI 10.1145/2660193.2660195). Stateless.
  */
 public final class SplitMix64 {
 
@@ -10,12 +10,12 @@ public final class SplitMix64 {
 
     private SplitMix64() {}
 
-    /** The first output of the generator from this state: {@code new SplittableRandom(state).nextLong()}. */
+    /** Returns the generator's first output for a seed, equal to {@code new SplittableRandom(state).nextLong()}. */
     public static long first(long state) {
         return finish(state + GOLDEN_GAMMA);
     }
 
-    /** The finalizer alone, which leaves 0 as it is. */
+    /** Applies only the finalizer, which maps 0 to 0. */
     public static long finish(long z) {
         long a = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         long b = (a ^ (a >>> 27)) * 0x94d049bb133111ebL;

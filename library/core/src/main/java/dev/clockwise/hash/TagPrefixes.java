@@ -5,13 +5,16 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** Key prefixes that each count as one hash tag. Immutable. A match is O(prefixes × their length) and allocates nothing. */
+/**
+ * Key prefixes that act like hash tags: all keys with the same prefix get the same position. Matching is linear in the
+ * total prefix length and does not allocate. Immutable.
+ */
 final class TagPrefixes {
 
-    private static final int MOST = 64;
-    private static final int LONGEST = 128;
+    private static final int MAX_COUNT = 64;
+    private static final int MAX_LENGTH = 128;
 
-    /** Sorted, so a prefix follows all shorter ones that it begins with. */
+    /** Sorted, so that scanning backward finds the longest match first. */
     final List<String> texts;
 
     private final byte[][] bytes;
@@ -25,21 +28,21 @@ final class TagPrefixes {
 
     static TagPrefixes of(Collection<String> prefixes) {
         List<String> texts = prefixes.stream().distinct().sorted().toList();
-        if (texts.size() > MOST) {
-            throw new IllegalArgumentException("there may be at most " + MOST + " tag prefixes (was " + texts.size()
+        if (texts.size() > MAX_COUNT) {
+            throw new IllegalArgumentException("at most " + MAX_COUNT + " tag prefixes are allowed (was " + texts.size()
                     + "): use shorter ones that cover several");
         }
         for (String text : texts) {
-            if (text.isEmpty() || text.length() > LONGEST || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-                throw new IllegalArgumentException(
-                        "a tag prefix must be 1 to " + LONGEST + " characters of printable ASCII without blanks (was \""
-                                + text + "\"): write one such as \"bull:\"");
+            if (text.isEmpty() || text.length() > MAX_LENGTH || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+                throw new IllegalArgumentException("a tag prefix must be 1 to " + MAX_LENGTH
+                        + " characters of printable ASCII without whitespace (was \"" + text
+                        + "\"): write one such as \"bull:\"");
             }
         }
         return new TagPrefixes(texts);
     }
 
-    /** The length of the longest prefix that a key begins with; 0 if there is none. */
+    /** Returns the length of the longest prefix that the key starts with, or 0 if none matches. */
     int match(byte[] key, int offset, int length) {
         for (int i = bytes.length - 1; i >= 0; i--) {
             byte[] prefix = bytes[i];

@@ -3,17 +3,17 @@ package dev.clockwise.hash;
 import java.util.Arrays;
 
 /**
- * The UTF-8 bytes of text keys, in a buffer of the calling thread, so that hashing a text key allocates nothing once
- * the thread's buffer has grown to its keys.
+ * Encodes string keys as UTF-8 into a reusable thread-local buffer, so that hashing them does not allocate once the
+ * buffer is large enough.
  *
- * <p>The bytes are those of {@code String.getBytes(UTF_8)}: half of a surrogate pair becomes a question mark. A thread
- * keeps at most {@value #MAX_KEPT} bytes; longer keys get a buffer of their own. Thread-safe; the buffer is
- * valid until the thread's next call.
+ * <p>The bytes match {@code String.getBytes(UTF_8)}: an unpaired surrogate becomes a question mark. A thread retains at
+ * most {@value #MAX_RETAINED_BYTES} bytes; longer keys get a new buffer. Thread-safe; a result is valid until the same
+ * thread's next call.
  */
 public final class Utf8 {
 
-    private static final int MAX_KEPT = 64 << 10;
-    private static final ThreadLocal<Utf8> OF_THREAD = ThreadLocal.withInitial(Utf8::new);
+    private static final int MAX_RETAINED_BYTES = 64 << 10;
+    private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
     private char[] characters = new char[bytes.length / 3];
@@ -21,32 +21,32 @@ public final class Utf8 {
 
     private Utf8() {}
 
-    /** The bytes of {@code text}, in the calling thread's buffer. O(length of the text). */
+    /** Encodes {@code text} into the calling thread's buffer. */
     public static Utf8 of(String text) {
-        Utf8 buffer = OF_THREAD.get();
-        if (text.length() > MAX_KEPT / 3) {
+        Utf8 buffer = THREAD_LOCAL.get();
+        if (text.length() > MAX_RETAINED_BYTES / 3) {
             buffer = new Utf8();
         }
         buffer.encode(text);
         return buffer;
     }
 
-    /** The array that starts with the bytes; longer than {@link #length()}. */
+    /** Returns the backing array. Only the first {@link #length()} bytes are valid. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** How many bytes the text has. */
+    /** Returns the encoded length in bytes. */
     public int length() {
         return length;
     }
 
-    /** A copy of the bytes, of their exact length. */
+    /** Returns a copy of the encoded bytes. */
     public byte[] toArray() {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Writes lower bytes and looks afterwards whether these were all, which is faster than to look at each. */
+    /** Assumes ASCII and verifies that afterward, which is faster than branching on each character. */
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
@@ -54,23 +54,23 @@ public final class Utf8 {
             characters = new char[chars];
         }
         byte[] out = bytes;
-        // One bulk copy first: a loop over charAt made a lookup half as slow again, depending on what was inlined.
+        // Bulk-copy the characters first: a charAt loop made lookups up to 50% slower, depending on inlining.
         char[] in = characters;
         text.getChars(0, chars, in, 0);
-        int all = 0;
+        int combinedBits = 0;
         for (int i = 0; i < chars; i++) {
             char c = in[i];
-            all |= c;
+            combinedBits |= c;
             out[i] = (byte) c;
         }
-        if (all < 0x80) {
+        if (combinedBits < 0x80) {
             length = chars;
         } else {
-            encodeBeyondAscii(text);
+            encodeNonAscii(text);
         }
     }
 
-    private void encodeBeyondAscii(String text) {
+    private void encodeNonAscii(String text) {
         int chars = text.length();
         byte[] out = bytes;
         int n = 0;
@@ -86,11 +86,11 @@ public final class Utf8 {
                 out[n++] = (byte) (0x80 | ((c >> 6) & 0x3f));
                 out[n++] = (byte) (0x80 | (c & 0x3f));
             } else if (Character.isHighSurrogate(c) && i + 1 < chars && Character.isLowSurrogate(text.charAt(i + 1))) {
-                int point = Character.toCodePoint(c, text.charAt(++i));
-                out[n++] = (byte) (0xf0 | (point >> 18));
-                out[n++] = (byte) (0x80 | ((point >> 12) & 0x3f));
-                out[n++] = (byte) (0x80 | ((point >> 6) & 0x3f));
-                out[n++] = (byte) (0x80 | (point & 0x3f));
+                int codePoint = Character.toCodePoint(c, text.charAt(++i));
+                out[n++] = (byte) (0xf0 | (codePoint >> 18));
+                out[n++] = (byte) (0x80 | ((codePoint >> 12) & 0x3f));
+                out[n++] = (byte) (0x80 | ((codePoint >> 6) & 0x3f));
+                out[n++] = (byte) (0x80 | (codePoint & 0x3f));
             } else {
                 out[n++] = '?';
             }

@@ -1,9 +1,10 @@
 /**
- * How a key becomes a position. Start at {@link dev.clockwise.hash.PositionHash}, which takes three steps.
+ * Maps keys to positions. Start with {@link dev.clockwise.hash.PositionHash}, which combines three steps:
+ * {@code HashTag} selects the part of the key, {@code HashFunction} hashes it, and {@code DigestCut} selects the digest
+ * bytes that form the position.
  *
- * <p>{@code HashTag} picks the part of the key. {@code HashFunction} hashes it. {@code DigestCut} picks the bytes of the
- * digest that form the position. {@code Hash4j}, {@code Crc}, {@code Fnv} and {@code JdkDigest} hold the code of the
- * standard functions. The hashes of other systems are in the module {@code clockwise-dialects}.
+ * <p>{@code Hash4j}, {@code Crc}, {@code Fnv} and {@code JdkDigest} implement the standard functions. Other systems'
+ * hash functions are in the {@code clockwise-dialects} module.
  */
 @NullMarked
 package dev.clockwise.hash;

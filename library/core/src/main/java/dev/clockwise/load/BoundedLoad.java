@@ -15,12 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 
 /**
- * Consistent hashing with bounded loads over any placement: a key goes to the first node of its preference list that
- * has room, and no node is given more than a factor c of its fair part.
+ * Consistent hashing with bounded loads, on top of any placement. A key goes to the first node in its preference list
+ * with spare capacity, so no node is assigned more than c times its fair share.
  *
- * <p>The load of a node is what was acquired and not yet released: connections, requests, cached objects. Its capacity
- * is ceil(c × total × weight / weights), computed with 53 binary places and never above that. The total includes calls
- * that are under way. A release moves nothing, so a node may then be above its capacity; it takes nothing meanwhile.
+ * <p>A node's load is its number of unreleased acquisitions, such as connections, requests or cached objects. Its
+ * capacity is ceil(c × total load × weight / total weight), computed with 53 fractional bits and never rounded above
+ * that value. The total load includes acquisitions in progress. Releasing does not rebalance, so a node can end up
+ * above its capacity; it then receives no new keys until it is below again.
  *
  * <pre>{@code
  * BoundedLoad load = BoundedLoad.of(ring, "1.25");
@@ -29,23 +30,24 @@ import java.util.function.BiFunction;
  * load.release(node);
  * }</pre>
  *
- * <p>Thread-safe, and lock-free. If the owner has room, nothing is allocated beyond the lookup.
+ * <p>Thread-safe and lock-free. If the owner has spare capacity, nothing is allocated beyond the lookup.
  *
- * <p>Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, SODA 2018, DOI
+ * <p>See Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, SODA 2018, DOI
  * 10.1137/1.9781611975031.39, arXiv 1608.01350.
  */
 public final class BoundedLoad {
 
-    /** The greatest factor: beyond it the bound says nothing. */
+    /** The maximum load factor. A higher bound would have no practical effect. */
     public static final BigDecimal MAX_FACTOR = BigDecimal.valueOf(1000);
 
     private record Snapshot(Placement placement, Map<String, LoadCounter> counters) {
-        boolean take(Node node, long total) {
-            return Objects.requireNonNull(counters.get(node.id())).take(total);
+        boolean tryAcquire(Node node, long total) {
+            return Objects.requireNonNull(counters.get(node.id())).tryAcquire(total);
         }
     }
 
-    // The total rises before a load and falls after it. The capacities sum to the total or more. So a node has room.
+    // The total is incremented before a node's load and decremented after it. Since the capacities sum to at least the
+    // total, some node always has spare capacity.
     private final BigDecimal factor;
     private final AtomicLong total = new AtomicLong();
     private volatile Snapshot current;
@@ -57,50 +59,48 @@ public final class BoundedLoad {
     }
 
     /**
-     * Bounded loads over a placement, with nothing held yet.
+     * Creates an instance in which all loads are zero.
      *
-     * @param factor c, from 1 to 1000; 1.25 is a common choice
+     * @param factor the load factor c, from 1 to 1000; 1.25 is a common choice
      * @throws IllegalArgumentException if the factor is out of range
      */
     public static BoundedLoad of(Placement placement, BigDecimal factor) {
         if (factor.compareTo(BigDecimal.ONE) < 0) {
             throw new IllegalArgumentException("load factor must be at least 1 (was " + factor
-                    + "): the sum of the capacities ceil(factor × total × weight / weights) must be at least the total;"
-                    + " nothing was built");
+                    + "): with a lower factor the nodes' capacities cannot cover the total load; nothing was built");
         }
         if (factor.compareTo(MAX_FACTOR) > 0) {
             throw new IllegalArgumentException("load factor must be at most " + MAX_FACTOR + " (was " + factor
-                    + "): use the placement itself where loads need no bound; nothing was built");
+                    + "): use the placement directly if loads need no bound; nothing was built");
         }
-        BigDecimal plain = factor.stripTrailingZeros();
-        return new BoundedLoad(placement, plain.scale() < 0 ? plain.setScale(0) : plain);
+        BigDecimal normalized = factor.stripTrailingZeros();
+        return new BoundedLoad(placement, normalized.scale() < 0 ? normalized.setScale(0) : normalized);
     }
 
-    /**
-     * Bounded loads with a factor given as a decimal, such as {@code "1.25"}; see {@link #of(Placement, BigDecimal)}.
-     */
+    /** Creates an instance from a decimal factor such as {@code "1.25"}; see {@link #of(Placement, BigDecimal)}. */
     public static BoundedLoad of(Placement placement, String factor) {
         BigDecimal number;
         try {
             number = new BigDecimal(factor);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "load factor must be a decimal number (was \"" + factor + "\"): such as 1.25; nothing was built",
-                    e);
+                    "load factor must be a decimal number such as 1.25 (was \"" + factor + "\"); nothing was built", e);
         }
         return of(placement, number);
     }
 
     /**
-     * Acquires a node for the key that is a range of bytes: the first of its preference list that has room.
+     * Acquires the first node with spare capacity in the preference list of the key in the given byte range.
      *
-     * @return the node, to be given to {@link #release} once; {@link Node#NONE} where no node is active, and then
-     *     nothing is counted
+     * @return the node, which must be passed to {@link #release} exactly once; or {@link Node#NONE} if no node is
+     *     active, in which case nothing was acquired
      */
     public Node acquire(byte[] bytes, int offset, int length) {
-        Snapshot now = current;
-        Node owner = now.placement().owner(bytes, offset, length);
-        return tryOwner(now, owner) ? owner : forward((placement, n) -> placement.owners(bytes, offset, length, n));
+        Snapshot snapshot = current;
+        Node owner = snapshot.placement().owner(bytes, offset, length);
+        return tryOwner(snapshot, owner)
+                ? owner
+                : acquireFallback((placement, n) -> placement.owners(bytes, offset, length, n));
     }
 
     /** Acquires a node for a key; see {@link #acquire(byte[], int, int)}. */
@@ -108,40 +108,46 @@ public final class BoundedLoad {
         return acquire(key, 0, key.length);
     }
 
-    /** Acquires a node for a text key; see {@link #acquire(byte[], int, int)}. */
+    /** Acquires a node for a string key; see {@link #acquire(byte[], int, int)}. */
     public Node acquire(String key) {
         Utf8 bytes = Utf8.of(key);
         return acquire(bytes.bytes(), 0, bytes.length());
     }
 
     /**
-     * Acquires a node for a position, for callers that hash themselves; see {@link #acquire(byte[], int, int)}.
+     * Acquires a node for a position, for callers that compute their own hashes; see
+     * {@link #acquire(byte[], int, int)}.
      *
      * @param position an unsigned integer, taken modulo the size of the space
      */
     public Node acquireAt(long position) {
-        Snapshot now = current;
-        Node owner = now.placement().ownerAt(position);
-        return tryOwner(now, owner) ? owner : forward((placement, n) -> placement.ownersAt(Position.of(position), n));
+        Snapshot snapshot = current;
+        Node owner = snapshot.placement().ownerAt(position);
+        return tryOwner(snapshot, owner)
+                ? owner
+                : acquireFallback((placement, n) -> placement.ownersAt(Position.of(position), n));
     }
 
-    /** Counts the key in the total, and returns whether its owner took it. Without an owner nothing is counted. */
-    private boolean tryOwner(Snapshot now, Node owner) {
-        return owner.isNone() || now.take(owner, total.incrementAndGet());
+    /**
+     * Increments the total and returns whether the owner was acquired. If there is no owner, returns true without
+     * counting.
+     */
+    private boolean tryOwner(Snapshot snapshot, Node owner) {
+        return owner.isNone() || snapshot.tryAcquire(owner, total.incrementAndGet());
     }
 
-    /** Walks ever longer preference lists of a key that is in the total, until a node takes it. */
-    private Node forward(BiFunction<Placement, Integer, PreferenceList> lists) {
+    /** Tries increasingly long preference lists until a node is acquired. The total has already been incremented. */
+    private Node acquireFallback(BiFunction<Placement, Integer, PreferenceList> lists) {
         int copies = 4;
         while (true) {
-            Snapshot now = current;
-            PreferenceList list = lists.apply(now.placement(), copies);
+            Snapshot snapshot = current;
+            PreferenceList list = lists.apply(snapshot.placement(), copies);
             if (list.isEmpty()) {
                 total.decrementAndGet();
                 return Node.NONE;
             }
             for (Node node : list) {
-                if (now.take(node, total.get())) {
+                if (snapshot.tryAcquire(node, total.get())) {
                     return node;
                 }
             }
@@ -150,68 +156,69 @@ public final class BoundedLoad {
     }
 
     /**
-     * Gives one acquisition of a node back. O(1). The node may have changed or left the topology since.
+     * Releases one acquisition in O(1). The node may since have been changed or removed from the topology.
      *
-     * @param node as {@code acquire} gave it; its id decides
-     * @throws IllegalStateException if the node holds nothing; nothing changes then
+     * @param node the node returned by {@code acquire}; only its id is used
+     * @throws IllegalStateException if the node's load is zero, in which case nothing changes
      */
     public void release(Node node) {
         LoadCounter counter = current.counters().get(node.id());
         if (counter == null || !counter.release()) {
-            throw new IllegalStateException("a node must hold what is released (node " + node.quotedId()
-                    + " holds nothing): release once what was acquired; the loads are unchanged");
+            throw new IllegalStateException("node " + node.quotedId()
+                    + " has no load to release: call release exactly once per acquire; the loads are unchanged");
         }
         total.decrementAndGet();
     }
 
     /**
-     * Goes on with another placement. Loads stay with the id of their node. What a node held when it left stays counted
-     * until it is released. O(nodes); no acquire or release waits for it.
+     * Switches to a new placement. Loads carry over by node id, and a removed node's load still counts until it is
+     * released. O(nodes); does not block {@code acquire} or {@code release}.
      */
     public synchronized void update(Placement next) {
-        Map<String, LoadCounter> gone = new HashMap<>(current.counters());
-        gone.values().removeIf(LoadCounter::isRetired);
+        Map<String, LoadCounter> removed = new HashMap<>(current.counters());
+        removed.values().removeIf(LoadCounter::isRetired);
         Map<String, LoadCounter> counters = new HashMap<>();
-        BigDecimal weights =
+        BigDecimal totalWeight =
                 next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         for (Node node : next.topology().nodes()) {
-            LoadCounter known = gone.remove(node.id());
+            LoadCounter existing = removed.remove(node.id());
             counters.put(
-                    node.id(), LoadCounter.of(node, factor, weights, known == null ? new AtomicLong() : known.held()));
+                    node.id(),
+                    LoadCounter.of(node, factor, totalWeight, existing == null ? new AtomicLong() : existing.count()));
         }
-        gone.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, counter.held())));
+        removed.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, counter.count())));
         current = new Snapshot(next, counters);
-        gone.values().forEach(LoadCounter::retireIfIdle);
+        removed.values().forEach(LoadCounter::retireIfIdle);
     }
 
-    /** The placement that is bounded. */
+    /** Returns the current placement. */
     public Placement placement() {
         return current.placement();
     }
 
-    /** The factor c. */
+    /** Returns the load factor c. */
     public BigDecimal factor() {
         return factor;
     }
 
-    /** How many acquisitions are held, being made or being given back. */
+    /** Returns the total load, including acquisitions and releases in progress. */
     public long total() {
         return total.get();
     }
 
-    /** How many acquisitions a node holds; 0 for a node that nothing is known of. */
+    /** Returns a node's load, or 0 for an unknown node. */
     public long load(Node node) {
         LoadCounter counter = current.counters().get(node.id());
         return counter == null ? 0 : counter.load();
     }
 
-    /** The most that a node may hold under the present total. */
+    /** Returns a node's capacity at the current total load. */
     public long capacity(Node node) {
         return capacity(node, total());
     }
 
     /**
-     * The most that a node may hold under {@code total}; 0 for a node that is drained or not in the topology.
+     * Returns a node's capacity at the given total load, or 0 if the node is drained or not in the topology.
      *
      * @throws IllegalArgumentException if the total is negative
      */
@@ -224,22 +231,24 @@ public final class BoundedLoad {
     }
 
     /**
-     * What each node of the topology holds and may hold, and each that left and still holds something, in the order of
-     * ids. Each is read at its own moment. O(nodes log nodes).
+     * Returns the load and capacity of each node in id order, including removed nodes that still have load. The result
+     * is not an atomic snapshot. O(nodes log nodes).
      */
     public List<NodeLoad> loads() {
-        Snapshot now = current;
-        long counted = total();
-        return now.counters().values().stream()
-                .map(counter -> new NodeLoad(counter.node(), counter.load(), counter.capacity(counted)))
-                .filter(each -> each.load() > 0
-                        || now.placement().topology().node(each.node().id()).isPresent())
-                .sorted(Comparator.comparing(each -> each.node().id(), Node.ID_ORDER))
+        Snapshot snapshot = current;
+        long totalLoad = total();
+        return snapshot.counters().values().stream()
+                .map(counter -> new NodeLoad(counter.node(), counter.load(), counter.capacity(totalLoad)))
+                .filter(nodeLoad -> nodeLoad.load() > 0
+                        || snapshot.placement()
+                                .topology()
+                                .node(nodeLoad.node().id())
+                                .isPresent())
+                .sorted(Comparator.comparing(nodeLoad -> nodeLoad.node().id(), Node.ID_ORDER))
                 .toList();
     }
 
-    /** How many nodes are kept in mind. */
-    int known() {
+    int trackedNodeCount() {
         return current.counters().size();
     }
 

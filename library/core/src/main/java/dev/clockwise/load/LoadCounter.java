@@ -6,59 +6,61 @@ import java.math.RoundingMode;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts what one node holds.
+ * Tracks the load of one node for {@link BoundedLoad}.
  *
- * @param part the part of the total that the node may hold, in units of 2^-53, rounded down
- * @param held the count; it is the same object under every topology
+ * @param maxFraction the fraction of the total load that the node may carry, in units of 2^-53, rounded down
+ * @param count the current load; the same instance is shared across topology updates
  */
-record LoadCounter(Node node, long part, AtomicLong held) {
+record LoadCounter(Node node, long maxFraction, AtomicLong count) {
 
-    private static final int BITS = 53;
+    private static final int FRACTION_BITS = 53;
 
-    /** The count of a node that is forgotten. A thread that still uses an older topology cannot raise it. */
+    /** Marks the counter of a removed, idle node, so that a thread using an older topology cannot increment it. */
     private static final long RETIRED = -1;
 
-    static LoadCounter of(Node node, BigDecimal factor, BigDecimal weights, AtomicLong held) {
-        BigDecimal scaled = factor.multiply(node.weight()).multiply(BigDecimal.valueOf(1L << BITS));
-        long part = node.isActive()
-                ? Math.max(1, scaled.divide(weights, 0, RoundingMode.DOWN).longValueExact())
+    static LoadCounter of(Node node, BigDecimal factor, BigDecimal totalWeight, AtomicLong count) {
+        BigDecimal scaled = factor.multiply(node.weight()).multiply(BigDecimal.valueOf(1L << FRACTION_BITS));
+        long maxFraction = node.isActive()
+                ? Math.max(1, scaled.divide(totalWeight, 0, RoundingMode.DOWN).longValueExact())
                 : 0;
-        return new LoadCounter(node, part, held);
+        return new LoadCounter(node, maxFraction, count);
     }
 
-    /** The part of a total, rounded up. */
+    /** Returns {@code total × maxFraction}, rounded up. */
     long capacity(long total) {
-        long high = Math.multiplyHigh(total, part);
-        long low = total * part;
-        long whole = (high << (Long.SIZE - BITS)) | (low >>> BITS);
-        return high >>> (BITS - 2) != 0 ? Long.MAX_VALUE : whole + Long.signum(low & ((1L << BITS) - 1));
+        long high = Math.multiplyHigh(total, maxFraction);
+        long low = total * maxFraction;
+        long integerPart = (high << (Long.SIZE - FRACTION_BITS)) | (low >>> FRACTION_BITS);
+        return high >>> (FRACTION_BITS - 2) != 0
+                ? Long.MAX_VALUE
+                : integerPart + Long.signum(low & ((1L << FRACTION_BITS) - 1));
     }
 
     long load() {
-        return Math.max(0, held.get());
+        return Math.max(0, count.get());
     }
 
-    /** Adds one if there is room. */
-    boolean take(long total) {
+    /** Increments the load if it is below capacity. */
+    boolean tryAcquire(long total) {
         long capacity = capacity(total);
-        for (long seen = held.get(); seen != RETIRED && seen < capacity; seen = held.get()) {
-            if (held.compareAndSet(seen, seen + 1)) {
+        for (long current = count.get(); current != RETIRED && current < capacity; current = count.get()) {
+            if (count.compareAndSet(current, current + 1)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Takes one away if there is one. */
+    /** Decrements the load if it is positive. */
     boolean release() {
-        return held.getAndUpdate(seen -> seen > 0 ? seen - 1 : seen) > 0;
+        return count.getAndUpdate(current -> current > 0 ? current - 1 : current) > 0;
     }
 
     void retireIfIdle() {
-        held.compareAndSet(0, RETIRED);
+        count.compareAndSet(0, RETIRED);
     }
 
     boolean isRetired() {
-        return held.get() == RETIRED;
+        return count.get() == RETIRED;
     }
 }

@@ -3,10 +3,10 @@ package dev.clockwise.load;
 import dev.clockwise.Node;
 
 /**
- * What a node holds and may hold.
+ * The load and capacity of a node in a {@link BoundedLoad}.
  *
  * @param node the node
- * @param load how many acquisitions it holds
- * @param capacity the most that it may hold under the present total; 0 for a node that is drained or has left
+ * @param load the number of unreleased acquisitions
+ * @param capacity the maximum load at the current total; 0 for a drained or removed node
  */
 public record NodeLoad(Node node, long load, long capacity) {}

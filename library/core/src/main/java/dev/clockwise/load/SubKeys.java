@@ -11,26 +11,27 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * Names the parts of a hot key, so that they spread over the nodes. A writer picks one part, and a reader combines all.
+ * Splits a hot key into sub-keys that spread across the nodes. A writer updates one sub-key, and a reader combines them
+ * all.
  *
- * <p>Part {@code i}, counted from 0, has {@code #i#part} behind the bytes that are hashed: within the key's hash tag if it has
- * one, and else at its end. So {@code likes} has the part {@code likes#3#part}, and <code>{post:7}:likes</code> has
+ * <p>Sub-key {@code i} (zero-based) is formed by appending {@code #i#part} to the key's hash tag, or to the key if it
+ * has no tag. For example, {@code likes} becomes {@code likes#3#part}, and <code>{post:7}:likes</code> becomes
  * <code>{post:7#3#part}:likes</code>. The names do not depend on the topology. Immutable and thread-safe.
  */
 public final class SubKeys {
 
-    /** The most parts of one key. */
+    /** The maximum number of sub-keys per key. */
     public static final int MAX_COUNT = 1 << 16;
 
     private final int count;
-    private final PositionHash tagged;
+    private final PositionHash tagMatcher;
 
-    private final PositionHash prefixed;
+    private final PositionHash prefixMatcher;
 
-    private SubKeys(int count, HashTag tag, PositionHash prefixed) {
+    private SubKeys(int count, HashTag tag, PositionHash prefixMatcher) {
         if (count < 1 || count > MAX_COUNT) {
             throw new IllegalArgumentException("a key must have 1 to " + MAX_COUNT + " sub-keys (was " + count
-                    + "): about four for each node is usual");
+                    + "): about four per node is typical");
         }
         if ("#0123456789part".chars().anyMatch(c -> c == tag.open() || c == tag.close())) {
             throw new IllegalArgumentException(
@@ -38,12 +39,13 @@ public final class SubKeys {
                             + "): choose other characters");
         }
         this.count = count;
-        this.prefixed = prefixed;
-        this.tagged = PositionHash.NATIVE.withTag(tag);
+        this.prefixMatcher = prefixMatcher;
+        this.tagMatcher = PositionHash.NATIVE.withTag(tag);
     }
 
     /**
-     * So many parts for each key, where hash tags are braces or are not used.
+     * Creates a scheme with {@code count} sub-keys per key, for topologies that use braces as hash tags or no hash
+     * tags.
      *
      * @throws IllegalArgumentException if the count is not from 1 to {@link #MAX_COUNT}
      */
@@ -52,19 +54,20 @@ public final class SubKeys {
     }
 
     /**
-     * The same for a topology with another hash tag.
+     * Returns a copy for a topology with a different hash tag.
      *
-     * @throws IllegalArgumentException if the names of the parts use one of its characters
+     * @throws IllegalArgumentException if a delimiter can occur in {@code #i#part}
      */
     public SubKeys withTag(HashTag tag) {
-        return new SubKeys(count, tag, prefixed);
+        return new SubKeys(count, tag, prefixMatcher);
     }
 
     /**
-     * The same for a topology with {@linkplain PositionHash#withTagPrefixes tag prefixes}. A name that would begin with
-     * one also gets {@code #i#part} in front. So a key's parts get new names when a prefix of it is added.
+     * Returns a copy for a topology with {@linkplain PositionHash#withTagPrefixes tag prefixes}. If a sub-key would
+     * start with a tag prefix, {@code #i#part} is also prepended. Adding a prefix therefore renames the sub-keys of
+     * matching keys.
      *
-     * @throws IllegalArgumentException if a prefix begins with {@code #}, or is not valid
+     * @throws IllegalArgumentException if a prefix is invalid or starts with {@code #}
      */
     public SubKeys withTagPrefixes(Collection<String> prefixes) {
         for (String prefix : prefixes) {
@@ -73,40 +76,41 @@ public final class SubKeys {
                         "a tag prefix of sub-keys must not begin with # (was " + prefix + "): choose another");
             }
         }
-        return new SubKeys(count, Objects.requireNonNull(tagged.tag()), PositionHash.NATIVE.withTagPrefixes(prefixes));
+        return new SubKeys(
+                count, Objects.requireNonNull(tagMatcher.tag()), PositionHash.NATIVE.withTagPrefixes(prefixes));
     }
 
-    /** How many parts a key has. */
+    /** Returns the number of sub-keys per key. */
     public int count() {
         return count;
     }
 
     /**
-     * The name of one part of a key.
+     * Returns the sub-key with the given index.
      *
-     * @throws IndexOutOfBoundsException if the index is not from 0 to the count less one
+     * @throws IndexOutOfBoundsException if the index is negative or not less than {@link #count()}
      */
     public byte[] name(byte[] key, int index) {
-        byte[] mark = ("#" + Objects.checkIndex(index, count) + "#part").getBytes(StandardCharsets.US_ASCII);
-        HashedPart hashed = tagged.hashedPart(key, 0, key.length);
+        byte[] marker = ("#" + Objects.checkIndex(index, count) + "#part").getBytes(StandardCharsets.US_ASCII);
+        HashedPart hashed = tagMatcher.hashedPart(key, 0, key.length);
         int end = hashed.offset() + hashed.length();
-        byte[] name = Arrays.copyOf(key, key.length + mark.length);
-        System.arraycopy(mark, 0, name, end, mark.length);
-        System.arraycopy(key, end, name, end + mark.length, key.length - end);
-        if (prefixed.tagPrefixLength(name, 0, name.length) == 0) {
+        byte[] name = Arrays.copyOf(key, key.length + marker.length);
+        System.arraycopy(marker, 0, name, end, marker.length);
+        System.arraycopy(key, end, name, end + marker.length, key.length - end);
+        if (prefixMatcher.tagPrefixLength(name, 0, name.length) == 0) {
             return name;
         }
-        byte[] outside = Arrays.copyOf(mark, mark.length + name.length);
-        System.arraycopy(name, 0, outside, mark.length, name.length);
-        return outside;
+        byte[] prefixedName = Arrays.copyOf(marker, marker.length + name.length);
+        System.arraycopy(name, 0, prefixedName, marker.length, name.length);
+        return prefixedName;
     }
 
-    /** The name of one part of a text key; see {@link #name(byte[], int)}. */
+    /** Returns a sub-key of a string key; see {@link #name(byte[], int)}. */
     public String name(String key, int index) {
         return new String(name(key.getBytes(StandardCharsets.UTF_8), index), StandardCharsets.UTF_8);
     }
 
-    /** The names of all parts of a text key, in the order of their indexes. */
+    /** Returns all sub-keys of a string key, in index order. */
     public List<String> names(String key) {
         return IntStream.range(0, count).mapToObj(index -> name(key, index)).toList();
     }

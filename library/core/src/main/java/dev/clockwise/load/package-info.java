@@ -1,8 +1,9 @@
 /**
- * Bounded load: no node gets more than a given factor of its fair part, whatever the keys are.
+ * Tools for uneven load.
  *
- * <p>{@link dev.clockwise.load.BoundedLoad} gives a key to the first node of its preference list that has room. {@code
- * LoadCounter} counts for one node. {@code NodeLoad} reports that count. {@link dev.clockwise.load.SubKeys} spreads one hot key over the nodes.
+ * <p>{@link dev.clockwise.load.BoundedLoad} limits each node to a multiple of its fair share by assigning a key to the
+ * first node in its preference list with spare capacity. {@link dev.clockwise.load.SubKeys} spreads a single hot key
+ * across the nodes.
  */
 @NullMarked
 package dev.clockwise.load;

@@ -11,8 +11,9 @@ import java.util.Arrays;
 import java.util.RandomAccess;
 
 /**
- * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays
- * (44 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; thread-safe.
+ * The arcs of a movement. Adjacent arcs with the same owners are merged, and an arc that wraps around comes last. The
+ * data is stored in arrays (44 bytes per arc), and {@link Arc} objects are created on demand. Immutable once built, and
+ * thread-safe.
  */
 final class ArcList extends AbstractList<Arc> implements RandomAccess {
 
@@ -21,15 +22,15 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     private Position[] starts = new Position[16];
     private int[] ownersBefore = new int[16];
     private int[] ownersAfter = new int[16];
-    /** Runs of one pair of owners from position 0 to the end of the space: the wrap makes two of them. */
-    private int runs;
+    /** The number of runs. A run is like an arc but never wraps around, so a wrapping arc is stored as two runs. */
+    private int runCount;
 
     private ArcList(Partition before, Partition after) {
         this.before = before;
         this.after = after;
     }
 
-    /** The arcs of the movement from {@code before} to {@code after}. O(cells of both). */
+    /** Computes the arcs of the movement from {@code before} to {@code after} in linear time. */
     static ArcList of(Arcs before, Arcs after) {
         ArcList list = new ArcList(before, after);
         ArcSweep.forEach(
@@ -41,23 +42,22 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     }
 
     private void append(Position from, int ownerBefore, int ownerAfter) {
-        if (runs > 0 && ownersBefore[runs - 1] == ownerBefore && ownersAfter[runs - 1] == ownerAfter) {
+        if (runCount > 0 && ownersBefore[runCount - 1] == ownerBefore && ownersAfter[runCount - 1] == ownerAfter) {
             return;
         }
-        if (runs == starts.length) {
-            int room = runs * 2;
-            starts = Arrays.copyOf(starts, room);
-            ownersBefore = Arrays.copyOf(ownersBefore, room);
-            ownersAfter = Arrays.copyOf(ownersAfter, room);
+        if (runCount == starts.length) {
+            int capacity = runCount * 2;
+            starts = Arrays.copyOf(starts, capacity);
+            ownersBefore = Arrays.copyOf(ownersBefore, capacity);
+            ownersAfter = Arrays.copyOf(ownersAfter, capacity);
         }
-        starts[runs] = from;
-        ownersBefore[runs] = ownerBefore;
-        ownersAfter[runs++] = ownerAfter;
+        starts[runCount] = from;
+        ownersBefore[runCount] = ownerBefore;
+        ownersAfter[runCount++] = ownerAfter;
     }
 
-    /** How many runs there are; a run is an arc, but that the arc which wraps makes two. */
-    int runs() {
-        return runs;
+    int runCount() {
+        return runCount;
     }
 
     int ownerBefore(int run) {
@@ -73,17 +73,17 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     }
 
     Position end(int run) {
-        if (run + 1 == runs) {
+        if (run + 1 == runCount) {
             return space().last();
         }
         return starts[run + 1].previous();
     }
 
-    /** The node of a number; {@link Node#NONE} for the number after the last. */
-    static Node node(Partition partition, int number) {
-        return number == partition.nodes().size()
+    /** Returns the node at an index, or {@link Node#NONE} if the index equals the node count. */
+    static Node node(Partition partition, int nodeIndex) {
+        return nodeIndex == partition.nodes().size()
                 ? Node.NONE
-                : partition.nodes().get(number);
+                : partition.nodes().get(nodeIndex);
     }
 
     private Space space() {
@@ -91,12 +91,14 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     }
 
     private boolean wraps() {
-        return runs > 1 && ownersBefore[0] == ownersBefore[runs - 1] && ownersAfter[0] == ownersAfter[runs - 1];
+        return runCount > 1
+                && ownersBefore[0] == ownersBefore[runCount - 1]
+                && ownersAfter[0] == ownersAfter[runCount - 1];
     }
 
     @Override
     public int size() {
-        return wraps() ? runs - 1 : runs;
+        return wraps() ? runCount - 1 : runCount;
     }
 
     @Override
@@ -105,8 +107,8 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
         if (index < 0 || index >= size) {
             throw new IndexOutOfBoundsException("arc must be from 0 to " + (size - 1) + " (was " + index + ")");
         }
-        int run = index + runs - size;
-        Position to = wraps() && run == runs - 1 ? end(0) : end(run);
+        int run = index + runCount - size;
+        Position to = wraps() && run == runCount - 1 ? end(0) : end(run);
         return new Arc(start(run), to, node(before, ownersBefore[run]), node(after, ownersAfter[run]));
     }
 }

@@ -3,23 +3,23 @@ package dev.clockwise.movement;
 import dev.clockwise.Position;
 import dev.clockwise.placement.Arcs;
 
-/** Walks two sets of arcs over one space side by side, arc by arc. */
+/** Iterates over the intersections of two sets of arcs that cover the same hash space. */
 public final class ArcSweep {
 
-    /** Takes the arcs on which both sides keep to one cell, in the order of positions; ends are inclusive. */
+    /** Receives each intersection, in position order. */
     public interface Visitor {
-        /** Takes one piece of the space, and the cell of each side that holds it. */
+        /** Called with an inclusive range of positions and the cell that contains it on each side. */
         void visit(int cellBefore, int cellAfter, Position from, Position to);
     }
 
     private ArcSweep() {}
 
-    /** Visits every arc. O(cells of both). */
+    /** Visits every intersection, in time linear in the total number of cells. */
     public static void forEach(Arcs before, Arcs after, Visitor visitor) {
         int cellBefore = 0;
         int cellAfter = 0;
         Position from = Position.of(0);
-        while (cellBefore < before.cells()) { // both sides end with the space
+        while (cellBefore < before.cells()) { // both sides reach the end of the space together
             Position endBefore = before.end(cellBefore);
             Position endAfter = after.end(cellAfter);
             int order = endBefore.compareTo(endAfter);

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The expected flows between two placements by jump over buckets, with one key hash.
+ * Computes the expected flows between two bucket-based jump placements with the same key hash.
  *
- * <p>With n buckets before and m after, a key stays in each common bucket with a chance of 1 / max(n, m). It moves between
- * a bucket that only one side has and each bucket of the other side with a chance of 1 / (n m). Rendezvous divides the
- * holes. O(buckets + nodes before × nodes after).
+ * <p>With n buckets before and m after, a key stays in a given common bucket with probability 1 / max(n, m). It moves
+ * between a bucket that exists on only one side and a given bucket of the other side with probability 1 / (n m). Keys
+ * in holes (unassigned buckets) are distributed by rendezvous hashing. O(buckets + nodes before × nodes after).
  */
 final class BucketFlows {
 
@@ -22,13 +22,13 @@ final class BucketFlows {
 
     static List<Flow> of(BucketOwnership before, BucketOwnership after) {
         int common = Math.min(before.buckets(), after.buckets());
-        long whole = (long) before.buckets() * after.buckets();
-        long[][] pairs = pairs(before, after, common);
+        long denominator = (long) before.buckets() * after.buckets();
+        long[][] transitions = transitionMatrix(before, after, common);
         int holeBefore = before.nodes().size();
         int holeAfter = after.nodes().size();
-        List<Share> partsBefore = before.holes().shares();
-        List<Share> partsAfter = after.holes().shares();
-        Share inHoles = Share.of(pairs[holeBefore][holeAfter], whole);
+        List<Share> holeSharesBefore = before.holes().shares();
+        List<Share> holeSharesAfter = after.holes().shares();
+        Share inHoles = Share.of(transitions[holeBefore][holeAfter], denominator);
         Map<List<String>, Share> betweenHoles = new HashMap<>();
         for (Flow flow : new RendezvousFlows(before.holes(), after.holes()).flows()) {
             betweenHoles.put(
@@ -39,9 +39,9 @@ final class BucketFlows {
             for (int j = 0; j < holeAfter; j++) {
                 Node from = before.nodes().get(i);
                 Node to = after.nodes().get(j);
-                Share moved = Share.of(pairs[i][j], whole)
-                        .plus(Share.of(pairs[holeBefore][j], whole).times(partsBefore.get(i)))
-                        .plus(Share.of(pairs[i][holeAfter], whole).times(partsAfter.get(j)))
+                Share moved = Share.of(transitions[i][j], denominator)
+                        .plus(Share.of(transitions[holeBefore][j], denominator).times(holeSharesBefore.get(i)))
+                        .plus(Share.of(transitions[i][holeAfter], denominator).times(holeSharesAfter.get(j)))
                         .plus(betweenHoles.getOrDefault(List.of(from.id(), to.id()), Share.ZERO));
                 flows.add(new Flow(from, to, moved));
             }
@@ -49,19 +49,22 @@ final class BucketFlows {
         return flows;
     }
 
-    /** The chance to go from one owner to another, in units of 1 / (n m). The last row and column are the holes. */
-    private static long[][] pairs(BucketOwnership before, BucketOwnership after, int common) {
+    /**
+     * Returns the probability of moving from each owner to each other, in units of 1 / (n m). The last row and column
+     * represent the holes.
+     */
+    private static long[][] transitionMatrix(BucketOwnership before, BucketOwnership after, int common) {
         long[] from = before.counts(after.buckets() > common ? 0 : common);
         long[] to = after.counts(before.buckets() > common ? 0 : common);
-        long[][] pairs = new long[from.length][to.length];
+        long[][] transitions = new long[from.length][to.length];
         for (int i = 0; i < from.length; i++) {
             for (int j = 0; j < to.length; j++) {
-                pairs[i][j] = from[i] * to[j];
+                transitions[i][j] = from[i] * to[j];
             }
         }
         for (int bucket = 0; bucket < common; bucket++) {
-            pairs[before.bucketOwner(bucket)][after.bucketOwner(bucket)] += common;
+            transitions[before.bucketOwner(bucket)][after.bucketOwner(bucket)] += common;
         }
-        return pairs;
+        return transitions;
     }
 }

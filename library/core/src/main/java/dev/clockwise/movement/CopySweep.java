@@ -19,11 +19,11 @@ import java.util.Map;
 /** Compares the preference lists of two placements, arc by arc. */
 public final class CopySweep {
 
-    private record Sum(Node node, Tally created, Tally kept, Tally dropped) {}
+    private record NodeTallies(Node node, Tally created, Tally kept, Tally dropped) {}
 
     private final KeyMeasure measure;
     private final Topology after;
-    private final Map<String, Sum> sums = new HashMap<>();
+    private final Map<String, NodeTallies> talliesById = new HashMap<>();
     private final List<CopyArc> changed = new ArrayList<>();
 
     private CopySweep(Placement after) {
@@ -31,43 +31,47 @@ public final class CopySweep {
         this.after = after.topology();
     }
 
-    /** The copies that move. Both placements must have arcs, and the same key hash. */
-    public static CopyMovement of(Placement before, int copiesBefore, Placement after, int copies) {
-        Arcs was = (Arcs) before.ownership();
-        Arcs is = (Arcs) after.ownership();
+    /** Computes the movement of copies. Both placements must consist of arcs and use the same key hash. */
+    public static CopyMovement of(Placement before, int copiesBefore, Placement after, int copiesAfter) {
+        Arcs arcsBefore = (Arcs) before.ownership();
+        Arcs arcsAfter = (Arcs) after.ownership();
         CopySweep sweep = new CopySweep(after);
         ArcSweep.forEach(
-                was,
-                is,
-                (cellBefore, cellAfter, from, to) -> sweep.add(
-                        new CopyArc(from, to, was.owners(cellBefore, copiesBefore), is.owners(cellAfter, copies))));
-        List<NodeCopies> nodes = sweep.sums.values().stream()
-                .sorted(Comparator.comparing(sum -> sum.node.id(), Node.ID_ORDER))
-                .map(sum -> new NodeCopies(sum.node, sum.created.share(), sum.kept.share(), sum.dropped.share()))
+                arcsBefore,
+                arcsAfter,
+                (cellBefore, cellAfter, from, to) -> sweep.add(new CopyArc(
+                        from,
+                        to,
+                        arcsBefore.owners(cellBefore, copiesBefore),
+                        arcsAfter.owners(cellAfter, copiesAfter))));
+        List<NodeCopies> nodes = sweep.talliesById.values().stream()
+                .sorted(Comparator.comparing(tallies -> tallies.node.id(), Node.ID_ORDER))
+                .map(tallies -> new NodeCopies(
+                        tallies.node, tallies.created.share(), tallies.kept.share(), tallies.dropped.share()))
                 .toList();
-        return new CopyMovement(copies, nodes, List.copyOf(sweep.changed));
+        return new CopyMovement(copiesAfter, nodes, List.copyOf(sweep.changed));
     }
 
     private void add(CopyArc arc) {
-        List<String> was = arc.before().stream().map(Node::id).toList();
-        List<String> is = arc.after().stream().map(Node::id).toList();
+        List<String> idsBefore = arc.before().stream().map(Node::id).toList();
+        List<String> idsAfter = arc.after().stream().map(Node::id).toList();
         for (Node node : arc.before()) {
-            count(arc, is.contains(node.id()) ? sum(node).kept : sum(node).dropped);
+            count(arc, idsAfter.contains(node.id()) ? talliesFor(node).kept : talliesFor(node).dropped);
         }
         for (Node node : arc.after()) {
-            if (!was.contains(node.id())) {
-                count(arc, sum(node).created);
+            if (!idsBefore.contains(node.id())) {
+                count(arc, talliesFor(node).created);
             }
         }
         CopyArc last = changed.isEmpty() ? null : changed.get(changed.size() - 1);
-        if (last != null && continues(last, arc)) {
+        if (last != null && canMerge(last, arc)) {
             changed.set(changed.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
-        } else if (!was.equals(is)) {
+        } else if (!idsBefore.equals(idsAfter)) {
             changed.add(arc);
         }
     }
 
-    private static boolean continues(CopyArc last, CopyArc arc) {
+    private static boolean canMerge(CopyArc last, CopyArc arc) {
         return last.before().equals(arc.before())
                 && last.after().equals(arc.after())
                 && last.to()
@@ -76,10 +80,10 @@ public final class CopySweep {
                         .equals(arc.from().toBigInteger());
     }
 
-    private Sum sum(Node node) {
-        return sums.computeIfAbsent(
+    private NodeTallies talliesFor(Node node) {
+        return talliesById.computeIfAbsent(
                 node.id(),
-                id -> new Sum(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
+                id -> new NodeTallies(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
     }
 
     private static void count(CopyArc arc, Tally tally) {

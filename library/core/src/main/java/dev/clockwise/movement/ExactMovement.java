@@ -14,38 +14,44 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The flows between two placements of one key hash, by integer arithmetic over the whole space.
+ * The exact flows between two placements with the same key hash, computed with integer arithmetic over the whole space.
  *
- * @param flows from every owner before to every owner after, those that stay included
- * @param arcs the arcs; empty unless both sides have arcs
+ * @param flows the flows from each old owner to each new owner, including keys that stay on the same node
+ * @param arcs the arcs; empty unless both placements consist of arcs
  */
 public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
 
-    /** Whether the owners of two partitions of one key hash repeat after at most 2^24 positions. */
+    /**
+     * Returns whether the owners of both placements repeat within 2^24 positions. Both must be partitions with the same
+     * key hash.
+     */
     public static boolean hasShortPeriod(Placement before, Placement after) {
-        return new PeriodWalk(before, after).isShort();
+        return new PeriodicMovement(before, after).hasShortPeriod();
     }
 
-    /** The share that moves between two partitions of one key hash; empty if their period is too long. */
+    /**
+     * Returns the share of keys that change owner, or empty if the common period is too long. Both placements must be
+     * partitions with the same key hash.
+     */
     public static Optional<Share> moved(Placement before, Placement after) {
-        return Optional.of(new PeriodWalk(before, after))
-                .filter(PeriodWalk::isShort)
-                .map(PeriodWalk::moved);
+        return Optional.of(new PeriodicMovement(before, after))
+                .filter(PeriodicMovement::hasShortPeriod)
+                .map(PeriodicMovement::moved);
     }
 
-    /** The movement between two placements for which {@code Movement.isExact} holds. */
+    /** Computes the movement between two placements for which {@code Movement.isExact} is true. */
     public static ExactMovement of(Placement before, Placement after) {
         if (before.ownership() instanceof Arcs from && after.ownership() instanceof Arcs to) {
             return between(from, to, KeyMeasure.of(before.keyHash()));
         }
-        return new ExactMovement(new PeriodWalk(before, after).flows(), List.of());
+        return new ExactMovement(new PeriodicMovement(before, after).flows(), List.of());
     }
 
     private static ExactMovement between(Arcs before, Arcs after, KeyMeasure measure) {
         ArcList arcs = ArcList.of(before, after);
         Map<Long, KeyMeasure.Tally> tallies = new HashMap<>();
         long width = after.nodes().size() + 1L;
-        for (int run = 0; run < arcs.runs(); run++) {
+        for (int run = 0; run < arcs.runCount(); run++) {
             Position start = arcs.start(run);
             Position end = arcs.end(run);
             tallies.computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())

@@ -17,40 +17,40 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The flows that theory expects between two placements whose movement cannot be exact. */
+/** Computes the statistically expected flows between two placements whose movement cannot be computed exactly. */
 public final class ExpectedMovement {
 
     private ExpectedMovement() {}
 
     /**
-     * Whether two partitions of one key hash are independent, for all but a thousandth of the positions. At least one
-     * side must take remainders. Whole rounds of remainders are independent of an arc, and of a modulus that shares no
-     * factor. So only the positions after the last whole round can differ.
+     * Returns whether two partitions with the same key hash are independent on at least 99.9% of the positions. At
+     * least one must be modulo-based. A complete cycle of remainders is independent of an arc and of a coprime modulus,
+     * so only positions in incomplete cycles can deviate.
      */
     public static boolean areIndependent(Placement before, Placement after) {
-        BigInteger n = pieces(before);
-        BigInteger m = pieces(after);
+        BigInteger n = pieceCount(before);
+        BigInteger m = pieceCount(after);
         boolean twoModuli = before.ownership() instanceof Residues && after.ownership() instanceof Residues;
-        BigInteger reached =
+        BigInteger reachablePositions =
                 before.keyHash().space().size().min(before.keyHash().range());
         return (!twoModuli || n.gcd(m).equals(BigInteger.ONE))
-                && n.multiply(m).shiftLeft(10).compareTo(reached) <= 0;
+                && n.multiply(m).shiftLeft(10).compareTo(reachablePositions) <= 0;
     }
 
-    /** How many remainders or arcs a partition has. */
-    private static BigInteger pieces(Placement placement) {
-        Partition side = (Partition) placement.ownership();
-        return BigInteger.valueOf(side instanceof Residues residues ? residues.modulus() : side.cells());
+    /** Returns the number of remainders or arcs in a partition. */
+    private static BigInteger pieceCount(Placement placement) {
+        Partition partition = (Partition) placement.ownership();
+        return BigInteger.valueOf(partition instanceof Residues residues ? residues.modulus() : partition.cells());
     }
 
-    /** The flows from every owner before to every owner after, those that stay included or left out. */
+    /** Returns the flows from old owners to new owners. Keys that stay on the same node may or may not be included. */
     public static List<Flow> of(Placement before, Placement after) {
-        boolean apart = !sameRanking(before, after)
+        boolean unrelated = !sameRanking(before, after)
                 || !before.keyHash().equals(after.keyHash())
                 || before.ownership().nodes().isEmpty()
                 || after.ownership().nodes().isEmpty();
-        if (apart) {
-            return independent(before, after);
+        if (unrelated) {
+            return independentFlows(before, after);
         }
         if (before.ownership() instanceof RendezvousOwnership from
                 && after.ownership() instanceof RendezvousOwnership to) {
@@ -59,15 +59,15 @@ public final class ExpectedMovement {
         if (before.ownership() instanceof RankedOwnership from && after.ownership() instanceof RankedOwnership to) {
             return from.kind() == Ranking.Kind.DRAW
                     ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
-                    : numbered(from.listed(), to.listed());
+                    : jumpFlows(from.listed(), to.listed());
         }
         if (before.ownership() instanceof BucketOwnership from && after.ownership() instanceof BucketOwnership to) {
             return BucketFlows.of(from, to);
         }
-        return independent(before, after);
+        return independentFlows(before, after);
     }
 
-    /** Whether the two are ranked alike, or not both by another system's ranking. */
+    /** Returns false only if both placements use a {@link Ranking} and the rankings differ. */
     private static boolean sameRanking(Placement before, Placement after) {
         return !(before.ownership() instanceof RankedOwnership from)
                 || !(after.ownership() instanceof RankedOwnership to)
@@ -75,44 +75,44 @@ public final class ExpectedMovement {
     }
 
     /**
-     * Jump between a shorter and a longer list. A key of a number that both have keeps that number. A key of another
-     * number has each number of the shorter list with the same chance.
+     * Computes jump hash flows between two node lists. A key whose index exists in both lists keeps that index. Any
+     * other key is equally likely to have each index of the shorter list.
      */
-    private static List<Flow> numbered(List<Node> before, List<Node> after) {
+    private static List<Flow> jumpFlows(List<Node> before, List<Node> after) {
         List<Flow> flows = new ArrayList<>();
-        int less = Math.min(before.size(), after.size());
-        int more = Math.max(before.size(), after.size());
-        for (int number = 0; number < more; number++) {
-            if (number < less) {
-                flows.add(new Flow(before.get(number), after.get(number), Share.of(1, more)));
+        int minSize = Math.min(before.size(), after.size());
+        int maxSize = Math.max(before.size(), after.size());
+        for (int index = 0; index < maxSize; index++) {
+            if (index < minSize) {
+                flows.add(new Flow(before.get(index), after.get(index), Share.of(1, maxSize)));
                 continue;
             }
-            for (int other = 0; other < less; other++) {
-                Node from = before.get(before.size() == more ? number : other);
-                Node to = after.get(after.size() == more ? number : other);
-                flows.add(new Flow(from, to, Share.of(1, (long) less * more)));
+            for (int other = 0; other < minSize; other++) {
+                Node from = before.get(before.size() == maxSize ? index : other);
+                Node to = after.get(after.size() == maxSize ? index : other);
+                flows.add(new Flow(from, to, Share.of(1, (long) minSize * maxSize)));
             }
         }
         return flows;
     }
 
-    /** From a to b moves the share of a before times the share of b after. */
-    private static List<Flow> independent(Placement before, Placement after) {
+    /** Computes the flow from A to B as A's old share times B's new share. */
+    private static List<Flow> independentFlows(Placement before, Placement after) {
         List<Flow> flows = new ArrayList<>();
-        Map<Node, Share> heirs = ownerShares(after);
+        Map<Node, Share> sharesAfter = ownerShares(after);
         ownerShares(before)
-                .forEach(
-                        (from, left) -> heirs.forEach((to, taken) -> flows.add(new Flow(from, to, left.times(taken)))));
+                .forEach((from, shareBefore) -> sharesAfter.forEach(
+                        (to, shareAfter) -> flows.add(new Flow(from, to, shareBefore.times(shareAfter)))));
         return flows;
     }
 
-    /** The share of each node; where none is active, all is without an owner. */
+    /** Returns each node's share. If no node is active, everything belongs to {@link Node#NONE}. */
     private static Map<Node, Share> ownerShares(Placement placement) {
         if (placement.ownership().nodes().isEmpty()) {
             return Map.of(Node.NONE, Share.of(1, 1));
         }
         Map<Node, Share> shares = new LinkedHashMap<>();
-        Balance.of(placement).nodes().forEach(each -> shares.put(each.node(), each.share()));
+        Balance.of(placement).nodes().forEach(nodeShare -> shares.put(nodeShare.node(), nodeShare.share()));
         return shares;
     }
 }

@@ -14,31 +14,32 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flows between two rendezvous placements of one key hash, by theory.
+ * Computes the expected flows between two rendezvous placements with the same key hash.
  *
- * <p>A node's cost for a key is E/w: its draw is an exponential E, the same before and after, and w its weight, v
- * after. A key moves from a to b where a has the lowest cost before and b after. Given E_a = x and E_b = u·x·v_b/w_a,
- * every other E_i must exceed (x/w_a)·max(w_i, u·v_i), and u must lie between w_b/v_b and w_a/v_a. Integrating over x
- * leaves
+ * <p>Let w be a node's weight before the change and v its weight after. Its cost for a key is E/w before and E/v after,
+ * where E is the same exponential random variable. A key moves from a to b if a has the lowest cost before and b has
+ * the lowest cost after. Given E_a = x and E_b = u·x·v_b/w_a, every other E_i must exceed (x/w_a)·max(w_i, u·v_i), and
+ * u must be between w_b/v_b and w_a/v_a. Integrating over x gives
  *
  * <pre>P(a → b) = w_a · v_b · ∫ du / D(u)²,  D(u) = Σ max(w_i, u·v_i),  over u from w_b/v_b to w_a/v_a</pre>
  *
- * <p>and D is linear between the ratios w_i/v_i, where the integral from s to t is (t − s) / (D(s)·D(t)). All fractions
- * are exact, but that sums of more than {@value #LONGEST} bits are cut there, which takes many ratios.
+ * <p>D is linear between consecutive ratios w_i/v_i, so on such a segment the integral from s to t is (t − s) /
+ * (D(s)·D(t)). Fractions are exact unless a sum exceeds {@value #MAX_PRECISION_BITS} bits and is truncated, which
+ * requires many distinct ratios.
  */
 final class RendezvousFlows {
 
-    private static final int LONGEST = 1024;
+    private static final int MAX_PRECISION_BITS = 1024;
 
     private final List<Node> nodes = new ArrayList<>();
-    private final List<BigInteger> before = new ArrayList<>();
-    private final List<BigInteger> after = new ArrayList<>();
+    private final List<BigInteger> weightsBefore = new ArrayList<>();
+    private final List<BigInteger> weightsAfter = new ArrayList<>();
 
     RendezvousFlows(RendezvousOwnership from, RendezvousOwnership to) {
         this(from.nodes(), from::weight, to.nodes(), to::weight);
     }
 
-    /** The flows between two rankings by draws, whose nodes have these weights by their numbers. */
+    /** Creates a calculator from two node lists and functions that return a node's weight by index. */
     RendezvousFlows(
             List<Node> from, IntFunction<BigInteger> weightBefore, List<Node> to, IntFunction<BigInteger> weightAfter) {
         Map<String, Integer> rows = new HashMap<>();
@@ -53,24 +54,25 @@ final class RendezvousFlows {
                 add(node, BigInteger.ZERO, weightAfter.apply(i));
             } else {
                 nodes.set(row, node);
-                after.set(row, weightAfter.apply(i));
+                weightsAfter.set(row, weightAfter.apply(i));
             }
         }
     }
 
     private void add(Node node, BigInteger weightBefore, BigInteger weightAfter) {
         nodes.add(node);
-        before.add(weightBefore);
-        after.add(weightAfter);
+        weightsBefore.add(weightBefore);
+        weightsAfter.add(weightAfter);
     }
 
-    /** The flows between different nodes. */
+    /** Returns the flows between different nodes. */
     List<Flow> flows() {
-        // The integral up to each ratio; none stands for that of a node that leaves, which is endless.
+        // Compute the integral up to each ratio. A removed node has an infinite ratio, represented by null.
         TreeSet<Share> ratios = new TreeSet<>();
         List<@Nullable Share> ratioOf = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
-            Share ratio = after.get(i).signum() == 0 ? null : Share.of(before.get(i), after.get(i));
+            Share ratio =
+                    weightsAfter.get(i).signum() == 0 ? null : Share.of(weightsBefore.get(i), weightsAfter.get(i));
             ratioOf.add(ratio);
             if (ratio != null) {
                 ratios.add(ratio);
@@ -82,29 +84,30 @@ final class RendezvousFlows {
         Share heightFrom = height(from);
         for (Share to : ratios) {
             Share heightTo = height(to);
-            sum = cut(sum.plus(to.minusOrZero(from).over(heightFrom.times(heightTo))));
+            sum = limitPrecision(sum.plus(to.minusOrZero(from).over(heightFrom.times(heightTo))));
             integrals.put(to, sum);
             from = to;
             heightFrom = heightTo;
         }
-        BigInteger slope = after.stream().reduce(BigInteger.ZERO, BigInteger::add);
-        Share whole = cut(sum.plus(Share.of(BigInteger.ONE, slope).over(heightFrom)));
+        BigInteger slope = weightsAfter.stream().reduce(BigInteger.ZERO, BigInteger::add);
+        Share totalIntegral =
+                limitPrecision(sum.plus(Share.of(BigInteger.ONE, slope).over(heightFrom)));
 
         List<Flow> flows = new ArrayList<>();
-        Map<List<Share>, Share> between = new HashMap<>();
+        Map<List<Share>, Share> integralCache = new HashMap<>();
         for (int a = 0; a < nodes.size(); a++) {
             Share ratioA = ratioOf.get(a);
-            Share to = ratioA == null ? whole : integrals.getOrDefault(ratioA, Share.ZERO);
+            Share to = ratioA == null ? totalIntegral : integrals.getOrDefault(ratioA, Share.ZERO);
             for (int b = 0; b < nodes.size(); b++) {
                 Share ratioB = ratioOf.get(b);
                 if (ratioB == null || (ratioA != null && ratioB.compareTo(ratioA) >= 0)) {
                     continue; // b gains nothing from a
                 }
                 Share start = integrals.getOrDefault(ratioB, Share.ZERO);
-                Share integral = between.computeIfAbsent(
+                Share integral = integralCache.computeIfAbsent(
                         List.of(start, to),
                         pair -> pair.get(1).minusOrZero(pair.get(0)).reduced());
-                BigInteger scale = before.get(a).multiply(after.get(b));
+                BigInteger scale = weightsBefore.get(a).multiply(weightsAfter.get(b));
                 if (scale.signum() != 0) {
                     flows.add(new Flow(
                             nodes.get(a),
@@ -116,19 +119,21 @@ final class RendezvousFlows {
         return flows;
     }
 
-    /** D(u). */
+    /** Evaluates D(u), as defined in the class comment. */
     private Share height(Share u) {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < nodes.size(); i++) {
-            sum = sum.add(
-                    before.get(i).multiply(u.denominator()).max(after.get(i).multiply(u.numerator())));
+            sum = sum.add(weightsBefore
+                    .get(i)
+                    .multiply(u.denominator())
+                    .max(weightsAfter.get(i).multiply(u.numerator())));
         }
         return Share.of(sum, u.denominator());
     }
 
-    private static Share cut(Share sum) {
+    private static Share limitPrecision(Share sum) {
         Share exact = sum.reduced();
-        int excess = exact.denominator().bitLength() - LONGEST;
+        int excess = exact.denominator().bitLength() - MAX_PRECISION_BITS;
         return excess <= 0
                 ? exact
                 : Share.of(

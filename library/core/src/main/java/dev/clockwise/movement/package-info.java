@@ -1,13 +1,15 @@
 /**
- * Computes the flows of a {@link dev.clockwise.Movement}. Start at {@code Movement.between} or {@code
- * Movement.of}; {@code Movement.bestMethod} chooses the way.
+ * Computes the flows of a {@link dev.clockwise.Movement}. The entry points are {@code Movement.between} and
+ * {@code Movement.of}; {@code Movement.bestMethod} selects the algorithm.
  *
  * <ul>
- *   <li>{@code ExactMovement}: for rings and slots, {@code ArcSweep} merges two sorted lists of arcs into an {@code
- *       ArcList}. For modulo and maglev, {@code PeriodWalk} walks one common period.
- *   <li>{@code ExpectedMovement}: the formulas for jump, for independent sides, and ({@code RendezvousFlows}) for draws.
- *   <li>{@code CopySweep}: the same merge for preference lists. {@link dev.clockwise.KeyMovement} counts real keys.
+ *   <li>{@code ExactMovement}: for rings and slots, {@code ArcSweep} merges two sorted lists of arcs into an
+ *       {@code ArcList}. For modulo and maglev, {@code PeriodicMovement} enumerates one common period.
+ *   <li>{@code ExpectedMovement}: formulas for jump, independent placements and rendezvous ({@code RendezvousFlows}).
+ *   <li>{@code CopySweep}: the arc merge applied to preference lists.
  * </ul>
+ *
+ * <p>{@link dev.clockwise.KeyMovement} counts actual keys instead.
  */
 @NullMarked
 package dev.clockwise.movement;

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active nodes of a topology, numbered in the order of their ids, with their failure domains. The number after the
- * last stands for no owner.
+ * The active nodes of a topology and their zones, indexed in id order. The index {@code count()} represents
+ * {@link Node#NONE}.
  */
 final class ActiveNodes {
 
     private final Node[] nodes;
     private final int[] zoneOf;
-    /** How many nodes each zone has; a node without a zone is a zone of its own. */
+    /** The number of nodes in each zone. A node without a zone forms its own zone. */
     private final int[] zoneSizes;
 
     ActiveNodes(Topology topology) {
@@ -25,23 +25,23 @@ final class ActiveNodes {
         nodes[active.size()] = Node.NONE;
         zoneOf = new int[active.size()];
         int[] sizes = new int[active.size()];
-        Map<String, Integer> numbers = new HashMap<>();
+        Map<String, Integer> zoneIndexes = new HashMap<>();
         int zones = 0;
         for (int i = 0; i < active.size(); i++) {
             String zone = nodes[i].zone();
-            Integer known = zone == null ? null : numbers.get(zone);
-            int number = known == null ? zones++ : known;
+            Integer existing = zone == null ? null : zoneIndexes.get(zone);
+            int index = existing == null ? zones++ : existing;
             if (zone != null) {
-                numbers.put(zone, number);
+                zoneIndexes.put(zone, index);
             }
-            zoneOf[i] = number;
-            sizes[number]++;
+            zoneOf[i] = index;
+            sizes[index]++;
         }
         zoneSizes = Arrays.copyOf(sizes, zones);
     }
 
-    /** How many active nodes a topology has. */
-    static long activeIn(Topology topology) {
+    /** Returns the number of active nodes in a topology. */
+    static long countIn(Topology topology) {
         return topology.nodes().stream().filter(Node::isActive).count();
     }
 
@@ -49,23 +49,22 @@ final class ActiveNodes {
         return zoneOf.length;
     }
 
-    Node node(int number) {
-        return nodes[number];
+    Node node(int index) {
+        return nodes[index];
     }
 
-    /** The number of a node's zone. */
-    int zone(int number) {
-        return zoneOf[number];
+    /** Returns the index of a node's zone. */
+    int zone(int index) {
+        return zoneOf[index];
     }
 
-    /** How many zones have at least so many nodes. */
-    int zonesWith(int least) {
-        if (least <= 1) {
+    int countZonesWithAtLeast(int minNodes) {
+        if (minNodes <= 1) {
             return zoneSizes.length;
         }
         int zones = 0;
         for (int zoneSize : zoneSizes) {
-            zones += zoneSize >= least ? 1 : 0;
+            zones += zoneSize >= minNodes ? 1 : 0;
         }
         return zones;
     }
@@ -74,17 +73,16 @@ final class ActiveNodes {
         return Arrays.asList(nodes).subList(0, count());
     }
 
-    /** The numbers of some of the active nodes. */
-    int[] numbers(List<Node> some) {
-        Map<String, Integer> numbers = new HashMap<>();
-        active().forEach(node -> numbers.put(node.id(), numbers.size()));
-        return some.stream()
-                .mapToInt(node -> numbers.getOrDefault(node.id(), 0))
+    int[] indexesOf(List<Node> subset) {
+        Map<String, Integer> indexById = new HashMap<>();
+        active().forEach(node -> indexById.put(node.id(), indexById.size()));
+        return subset.stream()
+                .mapToInt(node -> indexById.getOrDefault(node.id(), 0))
                 .toArray();
     }
 
-    /** The preference list of so many copies that a walk gives; see {@link #choose}. */
-    PreferenceList list(NodeOrder walk, int cell, int steps, int copies) {
+    /** Returns a preference list of up to {@code copies} nodes; see {@link #choose}. */
+    PreferenceList preferenceList(NodeOrder walk, int cell, int steps, int copies) {
         if (copies < 0) {
             throw new IllegalArgumentException("copies must be 0 or more (was " + copies + ")");
         }
@@ -94,65 +92,65 @@ final class ActiveNodes {
     }
 
     /**
-     * Writes the preference list that a walk gives, and returns its size. The list takes the first node of each zone in
-     * the order of the walk, then the second of each zone, and so on. So losing a node lets in at most one other.
-     * Allocates nothing.
+     * Writes a preference list and returns its size. It takes the first node of each zone in walk order, then the
+     * second of each zone, and so on, which ensures that removing a node adds at most one other to the list. Does not
+     * allocate.
      *
-     * @param steps after how many steps the walk has seen every node
-     * @param into has room for as many as are wanted
+     * @param steps the number of steps after which the walk has visited every node
+     * @param result receives the nodes; its length is the number of copies requested
      */
-    int choose(NodeOrder walk, int cell, int steps, Node[] into) {
-        int size = Math.min(into.length, count());
+    int choose(NodeOrder walk, int cell, int steps, Node[] result) {
+        int size = Math.min(result.length, count());
         if (zoneSizes.length == count()) {
-            return first(walk, cell, steps, into, size);
+            return firstDistinct(walk, cell, steps, result, size);
         }
-        SeenNodes met = SeenNodes.ofThread(zoneSizes.length, count());
-        int taken = firstOfEachZone(walk, cell, steps, into, size, met);
-        met.clear();
+        SeenNodes seen = SeenNodes.forCurrentThread(zoneSizes.length, count());
+        int taken = firstOfEachZone(walk, cell, steps, result, size, seen);
+        seen.clear();
         for (int rank = 2; taken < size; rank++) {
-            taken = takeRank(rank, walk, cell, steps, into, taken, size, met);
-            met.clear();
+            taken = takeNthOfEachZone(rank, walk, cell, steps, result, taken, size, seen);
+            seen.clear();
         }
         return taken;
     }
 
-    /** The first nodes where each is a zone of its own. */
-    @SuppressWarnings("ReferenceEquality") // there is one object for each node here
-    private int first(NodeOrder walk, int cell, int steps, Node[] into, int size) {
+    /** Takes the first distinct nodes. Used if every node is in its own zone. */
+    @SuppressWarnings("ReferenceEquality") // each node has exactly one instance here
+    private int firstDistinct(NodeOrder walk, int cell, int steps, Node[] result, int size) {
         int taken = 0;
         for (int step = 0; taken < size && step < steps; step++) {
             Node node = nodes[walk.numberAt(cell, step)];
-            int same = 0;
-            while (same < taken && into[same] != node) {
-                same++;
+            int i = 0;
+            while (i < taken && result[i] != node) {
+                i++;
             }
-            if (same == taken) {
-                into[taken++] = node;
+            if (i == taken) {
+                result[taken++] = node;
             }
         }
         return taken;
     }
 
-    private int firstOfEachZone(NodeOrder walk, int cell, int steps, Node[] into, int size, SeenNodes met) {
+    private int firstOfEachZone(NodeOrder walk, int cell, int steps, Node[] result, int size, SeenNodes seen) {
         int wanted = Math.min(size, zoneSizes.length);
         int taken = 0;
         for (int step = 0; taken < wanted && step < steps; step++) {
-            int number = walk.numberAt(cell, step);
-            if (met.add(zoneOf[number])) {
-                into[taken++] = nodes[number];
+            int index = walk.numberAt(cell, step);
+            if (seen.add(zoneOf[index])) {
+                result[taken++] = nodes[index];
             }
         }
         return taken;
     }
 
-    private int takeRank(
-            int rank, NodeOrder walk, int cell, int steps, Node[] into, int before, int size, SeenNodes met) {
-        int wanted = zonesWith(rank);
-        int taken = before;
+    private int takeNthOfEachZone(
+            int rank, NodeOrder walk, int cell, int steps, Node[] result, int alreadyTaken, int size, SeenNodes seen) {
+        int wanted = countZonesWithAtLeast(rank);
+        int taken = alreadyTaken;
         for (int step = 0; taken < size && wanted > 0 && step < steps; step++) {
-            int number = walk.numberAt(cell, step);
-            if (met.add(number) && met.count(zoneOf[number]) == rank) {
-                into[taken++] = nodes[number];
+            int index = walk.numberAt(cell, step);
+            if (seen.add(index) && seen.incrementZone(zoneOf[index]) == rank) {
+                result[taken++] = nodes[index];
                 wanted--;
             }
         }

@@ -7,12 +7,15 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Turns the sorted points of a ring into its cells, by the ring's {@link Boundary}. O(points). Used once. */
+/**
+ * Converts a ring's sorted points into cells (ranges of positions with one owner) according to its {@link Boundary}.
+ * O(points). Single-use.
+ */
 final class ArcCompiler {
 
     private static final Position ZERO = Position.of(0);
 
-    /** A point that owns nothing, and the cell after which a walk meets it. */
+    /** A point that lost a tie and owns no positions, with the cell after which a ring walk visits it. */
     private record Loser(int cell, int point) {}
 
     private final Space space;
@@ -20,13 +23,13 @@ final class ArcCompiler {
     private final RingPoints points;
     private final Positions starts;
 
-    /** The point behind each entry of the {@link RingArcs}. */
+    /** The index of the point for each entry of the {@link RingArcs}. */
     private final int[] entries;
 
     private final List<Loser> losers = new ArrayList<>();
     private int cells;
 
-    /** The compiler of at least one point. */
+    /** Creates a compiler. There must be at least one point. */
     ArcCompiler(RingRule rule, RingPoints points) {
         this.space = rule.keyHash().space();
         this.boundary = rule.boundary();
@@ -41,49 +44,49 @@ final class ArcCompiler {
             case NEAREST -> NearestArcs.of(space, points).forEach(this::addCell);
             default -> addCellsToPoints();
         }
-        boolean down = boundary == Boundary.AT_OR_BEFORE;
-        losers.sort(Comparator.comparingInt(loser -> down ? -loser.cell : loser.cell));
+        boolean descending = boundary == Boundary.AT_OR_BEFORE;
+        losers.sort(Comparator.comparingInt(loser -> descending ? -loser.cell : loser.cell));
         for (int i = 0; i < losers.size(); i++) {
             Loser loser = losers.get(i);
-            long cellsBefore = down ? cells - loser.cell : loser.cell + 1;
+            long cellsBefore = descending ? cells - loser.cell : loser.cell + 1;
             starts.set(cells + i, Position.of(cellsBefore + i));
             entries[cells + i] = loser.point;
         }
         int[] owners = new int[entries.length];
         Arrays.setAll(owners, entry -> points.owner(entries[entry]));
-        return new RingArcs(space, members, starts, owners, cells, losers.size(), down);
+        return new RingArcs(space, members, starts, owners, cells, losers.size(), descending);
     }
 
-    /** The rank of the point behind an entry of the compiled arcs. */
+    /** Returns the index, in sorted order, of the point for an entry of the compiled arcs. */
     int point(int entry) {
         return entries[entry];
     }
 
-    /** A cell reaches up to its point. One more cell holds the positions beyond the last point. */
+    /** Adds cells that end at their points, plus one for the positions after the last point. */
     private void addCellsToPoints() {
         boolean strictly = boundary == Boundary.STRICTLY_AFTER;
         int last = points.winner(points.count() - 1);
-        boolean hasRest = strictly || !points.position(last).equals(space.last());
-        boolean restToLast = hasRest && boundary == Boundary.AT_OR_AFTER_OR_LAST;
-        // No position lies strictly before 0, so a point there has only the cell at the end.
+        boolean hasTail = strictly || !points.position(last).equals(space.last());
+        boolean tailGoesToLast = hasTail && boundary == Boundary.AT_OR_AFTER_OR_LAST;
+        // No position is strictly before 0, so a point at 0 owns only the final, wrapping cell.
         int from = strictly && points.position(0).equals(ZERO) ? points.endOfTie(0) : 0;
         for (int first = from, end; first < points.count(); first = end) {
             end = points.endOfTie(first);
-            addCell(first, restToLast && first == last ? first + 1 : end);
+            addCell(first, tailGoesToLast && first == last ? first + 1 : end);
             if (strictly) {
                 starts.set(cells, points.position(first));
             } else {
                 starts.set(cells, points.position(first).next());
             }
         }
-        if (restToLast) {
+        if (tailGoesToLast) {
             addCell(last, points.count());
-        } else if (hasRest) {
+        } else if (hasTail) {
             addCell(0, Math.max(1, from));
         }
     }
 
-    /** A cell begins at its point. One more cell holds the positions below the first point. */
+    /** Adds cells that start at their points, plus one for the positions before the first point. */
     private void addCellsFromPoints() {
         if (!points.position(0).equals(ZERO)) {
             entries[cells++] = points.winner(points.count() - 1);
@@ -95,7 +98,10 @@ final class ArcCompiler {
         }
     }
 
-    /** Gives the next cell to a point. The points after it, up to {@code end}, have lost against it. */
+    /**
+     * Assigns the next cell to {@code winner} and records the following points, up to {@code end}, as losers of the
+     * tie.
+     */
     private void addCell(int winner, int end) {
         for (int point = winner + 1; point < end; point++) {
             losers.add(new Loser(cells, point));

@@ -5,10 +5,10 @@ import dev.clockwise.Space;
 import java.util.Arrays;
 
 /**
- * Finds the owner or the cell of a position in a ring of at most 2^64 positions.
+ * An index that finds the owner or cell of a position in a ring of at most 2^64 positions.
  *
- * <p>About O(1) where points lie as hashes do, and O(log points) where they are crowded. An owner is the number of a
- * node, here called its code. Immutable and thread-safe.
+ * <p>Lookups are about O(1) for uniformly distributed points and O(log points) for clustered points. An owner is
+ * represented by its node index, called its <em>code</em>. Immutable and thread-safe.
  */
 final class ArcIndex {
 
@@ -35,89 +35,92 @@ final class ArcIndex {
      *              (code bits)  | (code bits) | (rest)    owners; that of one owner is 0, which no place equals
      */
 
-    /** Among so many cells the one is found sooner by stepping from each to the next than by halves. */
-    private static final int FEW = 12;
+    /** Up to this many cells, linear search is faster than binary search. */
+    private static final int LINEAR_SEARCH_THRESHOLD = 12;
 
-    /** The bucket whose positions are searched for. */
-    private static final int SEARCH = -1;
+    /** The bucket value that means the owner must be found by searching. */
+    private static final int NEEDS_SEARCH = -1;
 
-    /** Two codes of so many bits leave 2 for the cut. With more nodes, every position is searched for. */
+    /** Two codes of this width leave 2 bits for the cut. With more nodes, every lookup searches. */
     private static final int MAX_CODE_BITS = 15;
 
-    /** Most arcs cover so many buckets or fewer. */
-    private static final int RUN = 16;
+    /** Most arcs cover at most this many buckets. */
+    private static final int MIN_FILL_BUCKETS = 16;
 
-    /** The bytes of buckets and blocks for one point, rounded up. */
-    static final int BYTES_OF_POINT = 22;
+    /** The memory used by buckets and blocks per point, rounded up. */
+    static final int BYTES_PER_POINT = 22;
 
     private final long[] starts;
     private final int[] owners;
     private final int[] buckets;
     private final int[] blocks;
 
-    /** How many zeros lead every position of the space. */
-    private final int zeros;
+    /** The number of leading zero bits common to all positions in the space. */
+    private final int leadingZeros;
 
     private final int codeBits;
     private final int codeMask;
     private final int cutMask;
 
-    /** The index of the first {@code cells} starts and owners. Both arrays have room for all points and one more. */
+    /**
+     * Indexes the first {@code cells} starts and owners. The length of both arrays is the number of points plus one.
+     */
     ArcIndex(Space space, int cells, long[] starts, int[] owners, int nodes) {
         this.starts = starts;
         this.owners = owners;
-        buckets = new int[buckets(starts.length - 1L, nodes)];
-        blocks = new int[blocks(starts.length - 1L)];
-        zeros = Long.numberOfLeadingZeros(space.last().low());
+        buckets = new int[bucketCount(starts.length - 1L, nodes)];
+        blocks = new int[blockCount(starts.length - 1L)];
+        leadingZeros = Long.numberOfLeadingZeros(space.last().low());
         codeBits = codeBits(nodes);
         codeMask = (1 << codeBits) - 1;
         cutMask = codeBits > MAX_CODE_BITS ? 0 : -1 >>> (2 * codeBits);
         writeBlocks(cells);
         if (codeBits > MAX_CODE_BITS) {
-            buckets[0] = SEARCH;
+            buckets[0] = NEEDS_SEARCH;
         } else {
             writeBuckets(cells);
         }
     }
 
-    /** The bytes of buckets and blocks. */
+    /** Returns the memory used by buckets and blocks. */
     static long bytes(long points, long nodes) {
-        return Footprint.array(buckets(points, nodes), Integer.BYTES) + Footprint.array(blocks(points), Integer.BYTES);
+        return Footprint.array(bucketCount(points, nodes), Integer.BYTES)
+                + Footprint.array(blockCount(points), Integer.BYTES);
     }
 
-    private static int buckets(long points, long nodes) {
+    private static int bucketCount(long points, long nodes) {
         return codeBits(nodes) > MAX_CODE_BITS ? 1 : (int) Math.max(1, points * 21 / 4);
     }
 
-    private static int blocks(long points) {
+    private static int blockCount(long points) {
         return (int) Math.max(1, points / 6) + 1;
     }
 
-    /** So many bits that no node has the code of all ones. */
+    /** Returns a code width at which the all-ones value is not used by any node. */
     private static int codeBits(long nodes) {
         return Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, nodes));
     }
 
-    /** The code of the owner of a position. */
+    /** Returns the code of a position's owner. */
     int ownerAt(long position) {
-        int owner = indexed(upper(position));
+        int owner = lookUpBucket(upperBits(position));
         return owner == codeMask ? owners[cellAt(position)] : owner;
     }
 
-    /** The code of the owner of the positions with these upper bits, or all ones where they are to be searched for. */
-    private int indexed(long upper) {
+    /** Returns the owner's code from the bucket table, or all ones if a search is needed. */
+    private int lookUpBucket(long upper) {
         int bucket = buckets[bucket(upper)];
-        int beyond = place(upper) - (bucket & cutMask);
-        int owner = (bucket >>> (32 - (beyond < 0 ? 2 * codeBits : codeBits))) & codeMask;
-        return beyond == 0 ? codeMask : owner;
+        int distanceFromCut = offsetInBucket(upper) - (bucket & cutMask);
+        int owner = (bucket >>> (32 - (distanceFromCut < 0 ? 2 * codeBits : codeBits))) & codeMask;
+        return distanceFromCut == 0 ? codeMask : owner;
     }
 
-    /** The cell of a position. */
+    /** Returns the cell that contains a position. */
     int cellAt(long position) {
-        int block = block(upper(position));
+        int block = block(upperBits(position));
         int from = blocks[block];
         int to = blocks[block + 1];
-        while (to - from > FEW) {
+        while (to - from > LINEAR_SEARCH_THRESHOLD) {
             int middle = (from + to) >>> 1;
             if (Long.compareUnsigned(starts[middle], position) <= 0) {
                 from = middle;
@@ -131,9 +134,9 @@ final class ArcIndex {
         return from;
     }
 
-    /** The upper 32 bits of a position as if its space had 2^64 positions. */
-    private long upper(long position) {
-        return (position << zeros) >>> 32;
+    /** Returns the 32 most significant bits of a position, relative to the width of the space. */
+    private long upperBits(long position) {
+        return (position << leadingZeros) >>> 32;
     }
 
     private int block(long upper) {
@@ -144,24 +147,24 @@ final class ArcIndex {
         return (int) ((upper * buckets.length) >>> 32);
     }
 
-    /** What a bucket holds that has one owner. */
-    private int owned(int owner) {
+    /** Encodes a bucket that has a single owner. */
+    private int singleOwnerBucket(int owner) {
         return ((owner << codeBits) | owner) << (32 - 2 * codeBits);
     }
 
-    /** What a bucket holds in which a cell ends and another begins, at a start with these upper bits. */
-    private int divided(int first, int second, long upper) {
-        return (((second << codeBits) | first) << (32 - 2 * codeBits)) | place(upper);
+    /** Encodes a bucket that is split between two owners at the given upper bits. */
+    private int splitBucket(int first, int second, long upper) {
+        return (((second << codeBits) | first) << (32 - 2 * codeBits)) | offsetInBucket(upper);
     }
 
-    /** The place within its bucket of a position with these upper bits, odd, in as many bits as the cut has. */
-    private int place(long upper) {
+    /** Returns a position's offset within its bucket, scaled to the width of the cut and made odd. */
+    private int offsetInBucket(long upper) {
         return ((int) ((upper * buckets.length) >>> (2 * codeBits)) & cutMask) | 1;
     }
 
     private void writeBlocks(int cells) {
         for (int cell = 1; cell < cells; cell++) {
-            blocks[block(upper(starts[cell])) + 1] = cell;
+            blocks[block(upperBits(starts[cell])) + 1] = cell;
         }
         for (int block = 1; block < blocks.length; block++) {
             blocks[block] = Math.max(blocks[block - 1], blocks[block]);
@@ -172,15 +175,15 @@ final class ArcIndex {
         int next = 0;
         for (int cell = 1; cell < cells; cell++) {
             if (owners[cell] != owners[cell - 1]) {
-                long upper = upper(starts[cell]);
+                long upper = upperBits(starts[cell]);
                 int bucket = bucket(upper);
-                // A loop of the same length each time is faster. Later cells overwrite what is too much.
-                int end = Math.max(bucket, Math.min(next + RUN, buckets.length));
-                Arrays.fill(buckets, next, end, owned(owners[cell - 1]));
-                buckets[bucket] = bucket < next ? SEARCH : divided(owners[cell - 1], owners[cell], upper);
+                // Filling a constant length is faster. Later cells overwrite any excess.
+                int end = Math.max(bucket, Math.min(next + MIN_FILL_BUCKETS, buckets.length));
+                Arrays.fill(buckets, next, end, singleOwnerBucket(owners[cell - 1]));
+                buckets[bucket] = bucket < next ? NEEDS_SEARCH : splitBucket(owners[cell - 1], owners[cell], upper);
                 next = bucket + 1;
             }
         }
-        Arrays.fill(buckets, next, buckets.length, owned(owners[cells - 1]));
+        Arrays.fill(buckets, next, buckets.length, singleOwnerBucket(owners[cells - 1]));
     }
 }

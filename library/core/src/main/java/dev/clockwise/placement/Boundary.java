@@ -3,40 +3,42 @@ package dev.clockwise.placement;
 import java.util.Locale;
 
 /**
- * Which point owns a position: on which side of the position it lies, and how a key that lies exactly on a point is
- * treated.
+ * Determines which ring point owns a position: the search direction, and what happens if the position coincides with a
+ * point.
  */
 public enum Boundary {
-    /** The first point at or after the position; beyond the last point, the first of all. */
+    /** The first point at or after the position, wrapping around to the lowest point. */
     AT_OR_AFTER("the first point at or after it"),
-    /** The first point after the position, never the one on it; beyond the last point, the first of all. */
+    /** The first point strictly after the position, wrapping around to the lowest point. */
     STRICTLY_AFTER("the first point strictly after it"),
     /**
-     * The last point at or before the position; below the lowest point, the highest of all. The ring is walked
-     * downwards.
+     * The last point at or before the position, wrapping around to the highest point. Replicas are found by walking
+     * downward.
      */
     AT_OR_BEFORE("the last point at or before it"),
-    /** The first point at or after the position; beyond the last point, that one. The walk goes on with the first. */
+    /**
+     * The first point at or after the position, or the highest point if there is none. The walk for replicas still
+     * wraps around.
+     */
     AT_OR_AFTER_OR_LAST("the first point at or after it, or the last one"),
     /**
-     * The nearer of the first point at or after the position and the last one before it; of two at the same distance,
-     * the one before. Of points at one position the first owns what lies below it and the point itself, the last what
-     * lies above.
+     * The nearest point in either direction, preferring the preceding point on equal distance. If several points
+     * coincide, the first owns that position and those below it, and the last owns those above.
      */
     NEAREST("the nearest point");
 
-    private final String words;
+    private final String description;
 
-    Boundary(String words) {
-        this.words = words;
+    Boundary(String description) {
+        this.description = description;
     }
 
-    /** The rule in words, to follow "the position belongs to". */
+    /** Returns a description that completes the phrase "the position belongs to". */
     public String words() {
-        return words;
+        return description;
     }
 
-    /** The word that documents use, such as {@code at-or-after}. */
+    /** Returns the name used in topology documents, such as {@code at-or-after}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

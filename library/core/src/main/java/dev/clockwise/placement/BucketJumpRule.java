@@ -14,26 +14,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Jump consistent hashing over a fixed number of buckets, which the nodes name as their {@linkplain Node#points()
- * points}. Stored documents use it. It has no planner, so prefer {@link JumpRule} or {@link SlotTableRule} for new ones.
+ * Jump consistent hashing over a fixed number of buckets, which nodes list as their {@linkplain Node#points() points}.
+ * This rule exists for stored documents that use it. It has no planner, so prefer {@link JumpRule} or
+ * {@link SlotTableRule} for new topologies.
  *
- * <p>A bucket that no active node names is a <em>hole</em>. Each key in it goes to the node that ranks first by weighted
- * rendezvous. The preference list is the owner, then the other nodes by that ranking, zones spread.
+ * <p>A bucket that no active node lists is a <em>hole</em>, and its keys are assigned by weighted rendezvous hashing. A
+ * preference list is the owner followed by the other nodes in rendezvous order, spread across zones.
  *
- * <p>Lookup O(log buckets), and O(nodes) more in a hole; 4 bytes a bucket. Immutable and thread-safe.
+ * <p>Lookups are O(log buckets), plus O(nodes) for a hole. Uses 4 bytes per bucket. Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position, in a space of at most 2^64
- * @param buckets how many buckets there are, from 1 to {@value #MAX_BUCKETS}
+ * @param keyHash maps keys to positions in a space of at most 2^64
+ * @param buckets the number of buckets, from 1 to {@value #MAX_BUCKETS}
  */
 public record BucketJumpRule(PositionHash keyHash, int buckets) implements PlacementRule {
 
-    /** The greatest number of buckets. */
+    /** The maximum number of buckets. */
     public static final int MAX_BUCKETS = JumpHash.MAX_BUCKETS;
 
     /**
-     * Checks space and number.
+     * Validates the arguments.
      *
-     * @throws IllegalArgumentException if the space is larger than 2^64, or the number of buckets out of range
+     * @throws IllegalArgumentException if the space is larger than 2^64 or the number of buckets is out of range
      */
     public BucketJumpRule {
         RendezvousRule.requireNarrow("jump", keyHash.space());
@@ -53,62 +54,66 @@ public record BucketJumpRule(PositionHash keyHash, int buckets) implements Place
         return List.of("key-hash=" + keyHash, "buckets=" + buckets);
     }
 
-    /** The numbers of buckets. */
+    /** Returns the space of bucket numbers. */
     @Override
     public Optional<Space> spaceOfGivenPoints() {
         return Optional.of(Space.modulus(buckets));
     }
 
-    /** O(nodes + buckets): it looks for buckets that two nodes have. */
+    /**
+     * {@inheritDoc}
+     *
+     * <p>This implementation is O(nodes + buckets), because it checks for buckets assigned twice.
+     */
     @Override
     public Footprint footprint(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
-        owners(members);
+        assignOwners(members);
         return footprint(members);
     }
 
     private Footprint footprint(ActiveNodes members) {
-        return new Footprint(buckets, Footprint.array(buckets, Integer.BYTES) + Scores.bytes(members.count()));
+        return new Footprint(
+                buckets, Footprint.array(buckets, Integer.BYTES) + RendezvousScores.bytes(members.count()));
     }
 
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
-        BucketOwnership ownership = new BucketOwnership(keyHash.space(), members, owners(members));
-        Walk walk = new Walk("the node of its bucket among " + buckets, ownership::places);
-        return new PositionPlacement(topology, keyHash, ownership, footprint(members), walk);
+        BucketOwnership ownership = new BucketOwnership(keyHash.space(), members, assignOwners(members));
+        LookupTracer tracer = new LookupTracer("the node of its bucket among " + buckets, ownership::candidates);
+        return new PositionPlacement(topology, keyHash, ownership, footprint(members), tracer);
     }
 
-    /** The number of the owner of each bucket; for holes, the number of nodes. */
-    private int[] owners(ActiveNodes members) {
+    /** Returns the owner's node index for each bucket, or the node count for a hole. */
+    private int[] assignOwners(ActiveNodes members) {
         int[] owners = new int[buckets];
         Arrays.fill(owners, members.count());
-        for (int number = 0; number < members.count(); number++) {
-            Node node = members.node(number);
+        for (int index = 0; index < members.count(); index++) {
+            Node node = members.node(index);
             for (Position point : node.points()) {
-                int bucket = bucket(node, point);
+                int bucket = toBucket(node, point);
                 if (owners[bucket] < members.count()) {
                     throw new RefusedNodeException(
                             node,
                             RefusedNodeException.POINTS,
-                            "a bucket has one owner (bucket " + bucket + " was given to nodes "
+                            "a bucket must have one owner (bucket " + bucket + " was given to nodes "
                                     + members.node(owners[bucket]).quotedId() + " and " + node.quotedId()
-                                    + "): take it from one of them; nothing was built");
+                                    + "): remove it from one of them; nothing was built");
                 }
-                owners[bucket] = number;
+                owners[bucket] = index;
             }
         }
         return owners;
     }
 
-    private int bucket(Node node, Position point) {
+    private int toBucket(Node node, Position point) {
         if (point.high() != 0 || Long.compareUnsigned(point.low(), buckets) >= 0) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
-                    "buckets of node " + node.quotedId() + " must be below " + buckets
-                            + " (was " + point.toBigInteger()
-                            + "): give it others, or raise the number of buckets; nothing was built");
+                    "buckets of node " + node.quotedId() + " must be below " + buckets + " (was " + point.toBigInteger()
+                            + "): assign other buckets, or raise the number of buckets; nothing was built");
         }
         return (int) point.low();
     }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Ownership under a {@link BucketJumpRule}. A node's share is that of its buckets, plus its weight's part of the holes.
- * Immutable and thread-safe.
+ * Key ownership under a {@link BucketJumpRule}. A node owns its own buckets plus a weight-proportional part of the
+ * holes (unassigned buckets). Immutable and thread-safe.
  */
 public final class BucketOwnership implements ExpectedOwnership {
 
@@ -25,24 +25,24 @@ public final class BucketOwnership implements ExpectedOwnership {
         this.owners = owners;
     }
 
-    /** How many buckets there are. */
+    /** Returns the number of buckets. */
     public int buckets() {
         return owners.length;
     }
 
-    /** The index of a bucket's owner in {@link #nodes()}. For a hole it is the size of that list. */
+    /** Returns the index of a bucket's owner in {@link #nodes()}, or the size of that list for a hole. */
     public int bucketOwner(int bucket) {
         return owners[bucket];
     }
 
-    /** How many buckets from {@code first} on each node has. The last entry counts the holes. O(buckets). */
+    /** Counts each node's buckets, starting at bucket {@code first}. The last element counts the holes. O(buckets). */
     public long[] counts(int first) {
         long[] counts = new long[members.count() + 1];
         IntStream.range(first, owners.length).forEach(bucket -> counts[owners[bucket]]++);
         return counts;
     }
 
-    /** Who owns the positions in holes. */
+    /** Returns the ownership that applies to keys in holes. */
     public RendezvousOwnership holes() {
         return holes;
     }
@@ -61,9 +61,9 @@ public final class BucketOwnership implements ExpectedOwnership {
     public List<Share> shares() {
         long[] counts = counts(0);
         Share inHoles = Share.of(counts[members.count()], buckets());
-        List<Share> parts = holes.shares();
-        return IntStream.range(0, parts.size())
-                .mapToObj(node -> Share.of(counts[node], buckets()).plus(inHoles.times(parts.get(node))))
+        List<Share> holeShares = holes.shares();
+        return IntStream.range(0, holeShares.size())
+                .mapToObj(node -> Share.of(counts[node], buckets()).plus(inHoles.times(holeShares.get(node))))
                 .toList();
     }
 
@@ -76,16 +76,18 @@ public final class BucketOwnership implements ExpectedOwnership {
     @Override
     public PreferenceList ownersAt(long position, int copies) {
         int owner = owners[JumpHash.bucket(position, owners.length)];
-        return owner < members.count() ? holes.ownersAfter(owner, position, copies) : holes.ownersAt(position, copies);
+        return owner < members.count()
+                ? holes.ownersStartingWith(owner, position, copies)
+                : holes.ownersAt(position, copies);
     }
 
-    /** The owner of the bucket, then the ranking, for an explanation. */
-    Stream<Walk.Place> places(Position position) {
+    /** Returns the candidates for an explanation: the bucket's owner, then all nodes in rendezvous order. */
+    Stream<LookupTracer.Candidate> candidates(Position position) {
         int bucket = JumpHash.bucket(position.low(), owners.length);
         return owners[bucket] < members.count()
                 ? Stream.concat(
-                        Stream.of(new Walk.Place(members.node(owners[bucket]), "bucket " + bucket)),
-                        Walk.draws(members, position.low(), ""))
-                : Walk.draws(members, position.low(), "bucket " + bucket + ", a hole, ");
+                        Stream.of(new LookupTracer.Candidate(members.node(owners[bucket]), "bucket " + bucket)),
+                        LookupTracer.rendezvousCandidates(members, position.low(), ""))
+                : LookupTracer.rendezvousCandidates(members, position.low(), "bucket " + bucket + ", a hole, ");
     }
 }

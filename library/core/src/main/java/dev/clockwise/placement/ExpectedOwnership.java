@@ -7,15 +7,18 @@ import dev.clockwise.Share;
 import java.util.List;
 
 /**
- * Ownership without cells. Every position has an owner, but the only way to find it is to ask. So shares and
- * movements are what theory expects.
+ * Ownership that is computed per position rather than stored as ranges or a table, as in rendezvous and jump hashing.
+ * Shares and movements are therefore statistical expectations.
  *
  * <p>Immutable and thread-safe.
  */
 public sealed interface ExpectedOwnership extends Ownership
         permits RendezvousOwnership, RankedOwnership, BucketOwnership {
 
-    /** The share that theory gives each of {@link #nodes()}, in their order; they sum to 1 where there are any. */
+    /**
+     * Returns the expected share of each node, in the order of {@link #nodes()}. The shares sum to 1 unless there are
+     * no nodes.
+     */
     List<Share> shares();
 
     @Override

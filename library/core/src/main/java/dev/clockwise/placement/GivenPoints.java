@@ -8,7 +8,7 @@ import dev.clockwise.Topology;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Points that each node names itself ({@link Node#points()}), in a space. */
+/** A point rule that uses each node's explicit {@link Node#points()} instead of generating them. */
 record GivenPoints(Space space) implements PointRule {
 
     @Override
@@ -21,12 +21,12 @@ record GivenPoints(Space space) implements PointRule {
         return new Maker() {
             @Override
             public long count(Node node) {
-                return checked(node).size();
+                return validatedPoints(node).size();
             }
 
             @Override
-            public void make(Node node, int count, Consumer<Position> into) {
-                node.points().forEach(into);
+            public void make(Node node, int count, Consumer<Position> consumer) {
+                node.points().forEach(consumer);
             }
 
             @Override
@@ -36,22 +36,23 @@ record GivenPoints(Space space) implements PointRule {
         };
     }
 
-    private List<Position> checked(Node node) {
+    private List<Position> validatedPoints(Node node) {
         List<Position> given = node.points();
         if (given.isEmpty()) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
                     "node " + node.quotedId()
-                            + " has no points in a ring of given points: give it points, or weight 0; nothing was built");
+                            + " has no points, but this ring requires explicit points: give it points, or weight"
+                            + " 0; nothing was built");
         }
-        Position greatest = given.get(given.size() - 1);
-        if (!space.contains(greatest)) {
+        Position highest = given.get(given.size() - 1);
+        if (!space.contains(highest)) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
                     "points of node " + node.quotedId() + " must be below " + space.size() + " (was "
-                            + greatest.toBigInteger() + "); nothing was built");
+                            + highest.toBigInteger() + "); nothing was built");
         }
         return given;
     }

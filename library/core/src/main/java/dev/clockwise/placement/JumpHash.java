@@ -1,11 +1,11 @@
 package dev.clockwise.placement;
 
 /**
- * Jump consistent hash: the bucket of a 64-bit key among n, such that going from n buckets to n + 1 moves 1 in n + 1
- * keys, all of them to the new bucket.
+ * Jump consistent hash. It maps a 64-bit key to one of n buckets such that adding a bucket moves 1/(n + 1) of the keys,
+ * all to the new bucket.
  *
- * <p>In integers only, and equal to Guava's {@code Hashing.consistentHash} for every key. O(log buckets), allocates
- * nothing. Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", arXiv 1406.2294.
+ * <p>Uses only integer arithmetic and matches Guava's {@code Hashing.consistentHash} for every key. O(log buckets) and
+ * does not allocate. See Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", arXiv 1406.2294.
  */
 final class JumpHash {
 
@@ -27,23 +27,23 @@ final class JumpHash {
      * one key in 10^8 differs with a million buckets.
      */
 
-    /** The greatest number of buckets, for which the proof above holds with room. */
+    /** The maximum number of buckets, well within the 2^22 that the proof above requires. */
     static final int MAX_BUCKETS = 1 << 20;
 
-    /** The multiplier of the generator. */
+    /** The multiplier of the linear congruential generator. */
     private static final long MULTIPLIER = 2862933555777941757L;
 
-    private static final long GREATEST_DRAW = 1L << 31;
+    private static final long MAX_DRAW = 1L << 31;
 
     private JumpHash() {}
 
-    /** The bucket of a key, from 0 to {@code buckets - 1}. */
+    /** Returns the bucket of a key, from 0 to {@code buckets - 1}. */
     static int bucket(long key, int buckets) {
         long state = key;
         int bucket = 0;
         while (true) {
             state = MULTIPLIER * state + 1;
-            long next = landing(bucket + 1, (state >>> 33) + 1);
+            long next = nextBucket(bucket + 1, (state >>> 33) + 1);
             if (next >= buckets) {
                 return bucket;
             }
@@ -51,8 +51,8 @@ final class JumpHash {
         }
     }
 
-    /** Where the draw {@code m} takes a key from bucket {@code n - 1}. */
-    static long landing(int n, long m) {
-        return m == GREATEST_DRAW ? Long.MAX_VALUE : ((long) n << 31) / m;
+    /** Returns the bucket that a key jumps to from bucket {@code n - 1}, given the random value {@code m}. */
+    static long nextBucket(int n, long m) {
+        return m == MAX_DRAW ? Long.MAX_VALUE : ((long) n << 31) / m;
     }
 }

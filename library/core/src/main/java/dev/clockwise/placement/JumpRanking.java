@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Jump consistent hashing over nodes that are numbered as they are listed, as Guava's {@code Hashing.consistentHash}
- * does it. Weights are ignored. The list of a key is its node, then those that follow in the list, from the last to the
- * first: jump itself names one node only.
+ * Jump consistent hashing over nodes numbered in list order, matching Guava's {@code Hashing.consistentHash}. Weights
+ * are ignored. Jump selects only the owner, so the preference list continues with the following nodes, wrapping around
+ * at the end.
  */
 public record JumpRanking() implements Ranking {
 
@@ -29,24 +29,24 @@ public record JumpRanking() implements Ranking {
 
     @Override
     public Ranker ranker(List<Node> listed) {
-        int nodes = listed.size();
-        if (nodes > JumpHash.MAX_BUCKETS) {
-            throw new IllegalArgumentException("jump takes at most " + JumpHash.MAX_BUCKETS + " nodes (was " + nodes
-                    + "): divide the topology; nothing was built");
+        int nodeCount = listed.size();
+        if (nodeCount > JumpHash.MAX_BUCKETS) {
+            throw new IllegalArgumentException("jump supports at most " + JumpHash.MAX_BUCKETS + " nodes (was "
+                    + nodeCount + "): split the topology; nothing was built");
         }
-        return new Numbered(nodes);
+        return new JumpRanker(nodeCount);
     }
 
-    /** As an order, its cells are the numbers of the nodes that rank first. */
-    private record Numbered(int nodes) implements Ranker, NodeOrder {
+    /** Also serves as a {@link NodeOrder} whose starting cell is the owner's index. */
+    private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
         @Override
         public int numberAt(int first, int step) {
-            return (first + step) % nodes;
+            return (first + step) % nodeCount;
         }
 
         @Override
         public int first(long position) {
-            return JumpHash.bucket(position, nodes);
+            return JumpHash.bucket(position, nodeCount);
         }
 
         @Override

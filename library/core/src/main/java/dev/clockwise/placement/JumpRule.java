@@ -8,20 +8,20 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
 /**
- * Jump consistent hashing over a numbered list of nodes: for numbered shards.
+ * Jump consistent hashing, suited to numbered shards.
  *
- * <p>The attribute {@code order} numbers the nodes ({@link Listing}). A node joins at the end of the list, and the last
- * node leaves. Then no key moves between the others. If another node leaves, all nodes behind it get a new number, and
- * their keys move. Weights are ignored. Copies go to the next nodes of the list.
+ * <p>The {@code order} attribute numbers the nodes (see {@link Listing}). Adding or removing the last node moves no
+ * keys between the other nodes. Removing any other node renumbers all later nodes and moves their keys. Weights are
+ * ignored, and replicas go to the following nodes in the list.
  *
- * <p>Lookup O(log nodes), without a table. Lamping and Veach, arXiv 1406.2294; equal to Guava's {@code
- * Hashing.consistentHash}. Immutable and thread-safe.
+ * <p>Lookups are O(log nodes) and need no table. Matches Guava's {@code Hashing.consistentHash}; see Lamping and Veach,
+ * arXiv 1406.2294. Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position, in a space of at most 2^64
+ * @param keyHash maps keys to positions in a space of at most 2^64
  */
 public record JumpRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Jump over the native key hash. */
+    /** Jump hashing with the native key hash. */
     public static final JumpRule NATIVE = new JumpRule(PositionHash.NATIVE);
 
     /**

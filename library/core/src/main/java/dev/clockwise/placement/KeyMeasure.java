@@ -6,27 +6,27 @@ import dev.clockwise.hash.PositionHash;
 import java.math.BigInteger;
 
 /**
- * How many values of a key hash fall on each position: what shares are measured by.
+ * Converts sets of positions into shares of the keys, by counting how many hash values map to each position.
  *
- * <p>A hash of H values taken modulo a space of M positions gives ⌊H/M⌋ + 1 values to each position below H mod M, and
- * ⌊H/M⌋ to each other. For H a multiple of M (every native placement) that is one measure for all; a hash narrower than
- * its space reaches only the positions below H; and a short hash modulo an odd size is uneven, which shares then show.
- * Immutable and thread-safe.
+ * <p>If a hash with H values is reduced modulo a space of M positions, each position below H mod M receives ⌊H/M⌋ + 1
+ * values and every other position ⌊H/M⌋. If H is a multiple of M, as in every native placement, all positions are
+ * equally likely. A hash narrower than its space reaches only the positions below H, and a short hash has modulo bias;
+ * shares reflect both effects. Immutable and thread-safe.
  */
 public final class KeyMeasure {
 
-    private final BigInteger perPosition;
-    private final BigInteger whole;
-    /** Positions below this get one value more. */
+    private final BigInteger valuesPerPosition;
+    private final BigInteger totalValues;
+    /** Positions below this receive one extra hash value. */
     private final BigInteger extraValues;
 
-    private KeyMeasure(BigInteger perPosition, BigInteger extraValues, BigInteger whole) {
-        this.perPosition = perPosition;
+    private KeyMeasure(BigInteger valuesPerPosition, BigInteger extraValues, BigInteger totalValues) {
+        this.valuesPerPosition = valuesPerPosition;
         this.extraValues = extraValues;
-        this.whole = whole;
+        this.totalValues = totalValues;
     }
 
-    /** The measure of a key hash. */
+    /** Returns the measure for a key hash. */
     public static KeyMeasure of(PositionHash keyHash) {
         BigInteger size = keyHash.space().size();
         BigInteger[] division = keyHash.range().divideAndRemainder(size);
@@ -35,25 +35,27 @@ public final class KeyMeasure {
                 : new KeyMeasure(division[0], division[1], keyHash.range());
     }
 
-    /** The share of a set of {@code positions} positions, of which {@code below} lie below {@link #extraValues()}. */
+    /**
+     * Returns the share of {@code positions} positions, {@code below} of which are less than {@link #extraValues()}.
+     */
     Share share(BigInteger positions, BigInteger below) {
-        return Share.of(positions.multiply(perPosition).add(below), whole);
+        return Share.of(positions.multiply(valuesPerPosition).add(below), totalValues);
     }
 
-    /** H mod M: the values left after the last whole round. Each position below this number gets one of them. */
+    /** Returns H mod M. Each position below this number receives one extra hash value. */
     public BigInteger extraValues() {
         return extraValues;
     }
 
-    /** An empty sum of arcs. */
+    /** Returns a new, empty tally. */
     public Tally tally() {
         return new Tally();
     }
 
-    /** A sum of disjoint arcs of positions, exact. Not thread-safe. */
+    /** Accumulates disjoint ranges of positions into an exact share. Not thread-safe. */
     public final class Tally {
-        private final Sum all = new Sum();
-        private final Sum below = new Sum();
+        private final LengthSum all = new LengthSum();
+        private final LengthSum below = new LengthSum();
         private BigInteger counted = BigInteger.ZERO;
         private BigInteger countedBelow = BigInteger.ZERO;
 
@@ -74,24 +76,27 @@ public final class KeyMeasure {
             countedBelow = countedBelow.add(positionsBelow);
         }
 
-        /** The share of all that was added. */
+        /** Returns the share of all positions added so far. */
         public Share share() {
             return KeyMeasure.this.share(counted.add(all.total()), countedBelow.add(below.total()));
         }
     }
 
-    /** The whole space may have 2^128 positions, too many for a position. So one of each arc is counted apart. */
-    private static final class Sum {
+    /**
+     * Sums arc lengths. The total can be 2^128, which overflows a {@link Position}, so this sums {@code length - 1} and
+     * counts the arcs separately.
+     */
+    private static final class LengthSum {
         private Position lengths = Position.of(0);
-        private long arcs;
+        private long arcCount;
 
         void add(Position from, Position to) {
             lengths = lengths.plus(to.minus(from));
-            arcs++;
+            arcCount++;
         }
 
         BigInteger total() {
-            return lengths.toBigInteger().add(BigInteger.valueOf(arcs));
+            return lengths.toBigInteger().add(BigInteger.valueOf(arcCount));
         }
     }
 }

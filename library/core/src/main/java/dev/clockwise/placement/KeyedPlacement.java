@@ -9,7 +9,7 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 
-/** A placement in which the whole key decides: what is asked of positions alone throws. */
+/** The placement for a {@link KeyedRule}. It needs the whole key for each lookup, so position-based methods throw. */
 record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOwnership ownership, Footprint footprint)
         implements Placement {
 
@@ -35,7 +35,7 @@ record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOwnership o
 
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
-        return ownership.list(0, bytes, offset, length, copies);
+        return ownership.preferenceList(0, bytes, offset, length, copies);
     }
 
     @Override
@@ -53,13 +53,13 @@ record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOwnership o
                 null,
                 null,
                 "the node whose name, hashed with the whole key, ranks first",
-                Walk.steps(ownership.places(0, key), list),
+                LookupTracer.steps(ownership.candidates(0, key), list),
                 list);
     }
 
     @Override
     public Explanation explainAt(Position position, int copies) {
-        throw ownership.noPositions();
+        throw ownership.positionsUnsupported();
     }
 
     @Override

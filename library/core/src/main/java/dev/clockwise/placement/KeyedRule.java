@@ -8,14 +8,14 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
 /**
- * Nodes ranked for each whole key, as other systems do that hash the key together with each node's name, so that no
- * position of the key stands for it.
+ * Ranks nodes by hashing the key together with each node's name, as some other systems do. A key therefore has no
+ * single position.
  *
- * <p>Lookup costs a hash of the key and a name for each node, or more. Immutable and thread-safe.
+ * <p>A lookup costs at least one hash per node. Immutable and thread-safe.
  *
- * @param scoreHash how a key with a node's name becomes the node's score, in a space of at most 2^64; what the
- *     {@linkplain Placement#keyHash() key hash} of such a placement is
- * @param ranking the ranking, which is given the whole key
+ * @param scoreHash maps a key and node name to a score in a space of at most 2^64; reported as the placement's
+ *     {@linkplain Placement#keyHash() key hash}
+ * @param ranking the ranking, which receives the whole key
  */
 public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements PlacementRule {
 
@@ -45,9 +45,9 @@ public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements Plac
 
     @Override
     public Placement place(Topology topology) {
-        RankedOwnership expected = new RankedOwnership(
+        RankedOwnership ownership = new RankedOwnership(
                 scoreHash.space(), new ActiveNodes(topology), Listing.active(topology), ranking, true);
-        return new KeyedPlacement(topology, scoreHash, expected, footprint(topology));
+        return new KeyedPlacement(topology, scoreHash, ownership, footprint(topology));
     }
 
     @Override

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A part of a label: its kind, and its text where that is known. Immutable and thread-safe. */
+/** One segment of a {@link LabelTemplate}: literal text or a placeholder. Immutable and thread-safe. */
 final class LabelPart {
 
-    /** What stands for a part of a label. */
-    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state; the checker knows annotations only
+    /** The kinds of segment: literal text and each supported placeholder. */
+    @SuppressWarnings(
+            "ImmutableEnumChecker") // the functions are stateless, but the checker only recognizes annotations
     enum Kind {
         TEXT(""),
         INDEX("{i}"),
@@ -19,10 +20,10 @@ final class LabelPart {
         ID("{id}", Node::id),
         NAME("{name}", node -> node.attribute("name")),
         SERVER("{server}", node -> ServerName.of(node).text()),
-        SHORT_SERVER("{server:short}", node -> ServerName.of(node).shortly()),
-        LONG_SERVER("{server:long}", node -> ServerName.of(node).fully()),
+        SHORT_SERVER("{server:short}", node -> ServerName.of(node).shortForm()),
+        LONG_SERVER("{server:long}", node -> ServerName.of(node).longForm()),
         SERVER_HOST("{server:host}", node -> ServerName.of(node).host()),
-        SERVER_PORT("{server:port}", node -> ServerName.of(node).portOrMemcached()),
+        SERVER_PORT("{server:port}", node -> ServerName.of(node).portOrDefault()),
         UNIX("{unix}", node -> ServerName.of(node).unix()),
         SOCKET("{socket}", node -> ServerName.of(node).socket()),
         BARE_SOCKET("{socket:bare}", node -> ServerName.of(node).bareSocket()),
@@ -30,26 +31,29 @@ final class LabelPart {
         SHORT_HOST("{host:short}", node -> ServerName.of(node).shortHostName()),
         SHORT_IP("{ip:short}", node -> ServerName.of(node).shortIp()),
         PORT("{port}", node -> ServerName.of(node).socketPort()),
-        PLACE("{index}", Node::id);
+        LIST_INDEX("{index}", Node::id);
 
         private final String placeholder;
-        /** What it gives of a node, null where the node has none; null for parts that no node decides. */
-        private final @Nullable Function<Node, @Nullable String> text;
+        /**
+         * Extracts the value from a node, returning null if the node lacks it. Null if this kind does not depend on the
+         * node.
+         */
+        private final @Nullable Function<Node, @Nullable String> extractor;
 
         Kind(String placeholder) {
             this(placeholder, null);
         }
 
-        Kind(String placeholder, @Nullable Function<Node, @Nullable String> text) {
+        Kind(String placeholder, @Nullable Function<Node, @Nullable String> extractor) {
             this.placeholder = placeholder;
-            this.text = text;
+            this.extractor = extractor;
         }
 
         boolean isNumber() {
             return this == INDEX || this == INDEX_FROM_1 || this == INDEX_LE32;
         }
 
-        /** Whether a node may have none. */
+        /** Returns whether a node may lack a value for this placeholder. */
         boolean isOptional() {
             return switch (this) {
                 case NAME, UNIX, SOCKET, BARE_SOCKET, HOST, SHORT_HOST, SHORT_IP, PORT -> true;
@@ -57,7 +61,7 @@ final class LabelPart {
             };
         }
 
-        /** The attributes that it is read from, the one that may be lacking last. */
+        /** Returns the node attributes that the value is derived from, with any optional one last. */
         List<String> attributes() {
             return switch (this) {
                 case TEXT, INDEX, INDEX_FROM_1, INDEX_LE32, ID -> List.of();
@@ -65,27 +69,26 @@ final class LabelPart {
                 case SERVER, SHORT_SERVER, LONG_SERVER, SERVER_HOST, SERVER_PORT, UNIX -> List.of(ServerName.SERVER);
                 case SOCKET, BARE_SOCKET, HOST, SHORT_HOST, SHORT_IP, PORT ->
                     List.of(ServerName.SERVER, ServerName.SOCKET);
-                case PLACE -> List.of(Listing.ORDER);
+                case LIST_INDEX -> List.of(Listing.ORDER);
             };
         }
 
-        /** How templates write it; empty for text. */
+        /** Returns the placeholder as written in templates, or an empty string for literal text. */
         String placeholder() {
             return placeholder;
         }
 
-        /** Whether a node decides it. */
-        boolean isOfNode() {
-            return text != null;
+        boolean dependsOnNode() {
+            return extractor != null;
         }
 
-        /** What it gives of a node; null where the node has none, or no node decides it. */
+        /** Returns the value for a node, or null if the node lacks it or this kind does not depend on the node. */
         @Nullable
         String textOf(Node node) {
-            return text == null ? null : text.apply(node);
+            return extractor == null ? null : extractor.apply(node);
         }
 
-        /** What a node must have that has nothing for this. */
+        /** Returns advice for a node that lacks a value for this placeholder. */
         String remedy() {
             return switch (this) {
                 case NAME -> "give it the attribute name";
@@ -93,14 +96,15 @@ final class LabelPart {
                 case SERVER_PORT -> "give it the attribute server, with a port, as in 10.0.0.1:11211";
                 case SOCKET, BARE_SOCKET, HOST, SHORT_HOST, SHORT_IP, PORT ->
                     "give it the attribute " + ServerName.SOCKET
-                            + ", which Java's InetSocketAddress.toString() gives, as in cache1.example.com/10.0.0.1:11211";
+                            + " in the format of Java's InetSocketAddress.toString(), as in"
+                            + " cache1.example.com/10.0.0.1:11211";
                 default -> "give it the attribute server, as in 10.0.0.1:11211";
             };
         }
     }
 
-    /** As many digits as a number may have. */
-    private static final int DIGITS = 10;
+    /** The maximum number of decimal digits in an int. */
+    private static final int MAX_DIGITS = 10;
 
     private final Kind kind;
     private final byte[] text;
@@ -110,12 +114,12 @@ final class LabelPart {
         this.text = text;
     }
 
-    /** A part whose text is not known yet. */
+    /** Creates a placeholder segment. */
     static LabelPart of(Kind kind) {
         return new LabelPart(kind, new byte[0]);
     }
 
-    /** A part of fixed text. */
+    /** Creates a literal segment. */
     static LabelPart literal(String text) {
         return new LabelPart(Kind.TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -124,13 +128,13 @@ final class LabelPart {
         return kind;
     }
 
-    /** The bytes of fixed text. */
+    /** Returns the UTF-8 bytes of a literal segment. */
     byte[] text() {
         return text;
     }
 
-    /** At most so many bytes. */
-    int room() {
-        return kind.isNumber() ? DIGITS : text.length;
+    /** Returns the maximum length of this segment in a label. */
+    int maxBytes() {
+        return kind.isNumber() ? MAX_DIGITS : text.length;
     }
 }

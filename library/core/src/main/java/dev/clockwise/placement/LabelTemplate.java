@@ -17,27 +17,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How the label of a node's {@code i}th point is spelled, such as {@code {id}#{i}}; the label's bytes are hashed to
- * place the point.
+ * A template for the labels of a node's ring points, such as {@code {id}#{i}}. Each label is hashed to position a
+ * point.
  *
- * <p>Placeholders for the label: {@code {i}} its number in decimal, from 0; {@code {i+1}} the same, from 1; {@code
- * {i:le32}} the same, from 0, as 4 bytes, little-endian. For the node: {@code {id}} its id; {@code {server}} the
- * attribute {@code server} or else the id, {@code {server:short}} the same without the port where that is 11211 or
- * none, {@code {server:long}} with 11211 where it has none, {@code {server:host}} and {@code {server:port}} its parts,
- * {@code {unix}} the same where it is the path of a Unix socket; {@code {name}} the attribute {@code name}; {@code
- * {index}} its place in the {@linkplain Listing list}, from 0; {@code {socket}} the text of a Java socket address,
- * {@code {socket:bare}} without a leading slash, {@code {host}} and {@code {host:short}} its host without and with the
- * port where that is not 11211, {@code {ip:short}} its IP address and that port, {@code {port}} its port. Braces are
- * written {@code {{}}} and {@code }}} when they are meant.
+ * <p>The placeholders are:
  *
- * <p>There may be alternatives: a node takes the first that asks only for what it has. A node may lack {@code {unix}},
- * {@code {name}}, and what is read of a socket address. Immutable and thread-safe.
+ * <ul>
+ *   <li>{@code {i}}, {@code {i+1}}: the label number in decimal, starting at 0 or 1
+ *   <li>{@code {i:le32}}: the zero-based label number as 4 little-endian bytes
+ *   <li>{@code {id}}: the node id
+ *   <li>{@code {server}}: the {@code server} attribute, or the id if it is not set
+ *   <li>{@code {server:short}}, {@code {server:long}}: the server with the default port 11211 removed or added
+ *   <li>{@code {server:host}}, {@code {server:port}}: the server's host and port
+ *   <li>{@code {unix}}: the server, if it is a Unix socket path
+ *   <li>{@code {name}}: the {@code name} attribute
+ *   <li>{@code {index}}: the node's zero-based index in the {@linkplain Listing server list}
+ *   <li>{@code {socket}}, {@code {socket:bare}}: the text of a Java socket address, as is or without a leading slash
+ *   <li>{@code {host}}, {@code {port}}: the host and port of that socket address
+ *   <li>{@code {host:short}}, {@code {ip:short}}: its host or IP address, followed by the port unless that is 11211
+ * </ul>
+ *
+ * <p>Double a brace to include it literally.
+ *
+ * <p>A node may lack a value for {@code {unix}}, {@code {name}} and the socket address placeholders. A template can
+ * therefore have alternatives, and each node uses the first one for which it has all values. Immutable and thread-safe.
  */
 public final class LabelTemplate {
 
     private static final Pattern TOKEN = Pattern.compile("\\{\\{|}}|\\{[^{}]*}|[{}]|[^{}]+");
 
-    /** What stands between alternatives in the text of the template. */
+    /** The separator between alternatives in {@link #toString}. */
     private static final String OR = " or ";
 
     private final List<String> templates;
@@ -45,13 +54,13 @@ public final class LabelTemplate {
 
     private LabelTemplate(List<String> templates) {
         this.templates = templates;
-        this.alternatives = templates.stream().map(LabelTemplate::parts).toList();
+        this.alternatives = templates.stream().map(LabelTemplate::parseParts).toList();
         requireUnambiguous();
     }
 
     /**
-     * Refuses alternatives that no node takes, and those whose text could be that of other alternatives: fingerprints
-     * cover the text.
+     * Rejects unreachable alternatives, and text that could be mistaken for several alternatives, which would make
+     * fingerprints ambiguous.
      */
     private void requireUnambiguous() {
         for (int i = 0; i < templates.size(); i++) {
@@ -59,14 +68,14 @@ public final class LabelTemplate {
             boolean optional = isOptional(alternatives.get(i));
             if (!optional && i + 1 < templates.size()) {
                 throw new IllegalArgumentException(
-                        "label must not have an alternative after one that every node can take"
-                                + " (was \"" + templates.get(i + 1) + "\" after \"" + template
-                                + "\"): put that one last, or leave the others out");
+                        "label must not have an alternative after one that matches every node (was \""
+                                + templates.get(i + 1) + "\" after \"" + template
+                                + "\"): put that one last, or remove the others");
             }
             if (optional && template.contains(OR)) {
-                throw new IllegalArgumentException("label must not hold \"" + OR
-                        + "\" where it asks for what a node may lack (was \"" + template
-                        + "\"), for it would read as two alternatives: spell it otherwise");
+                throw new IllegalArgumentException(
+                        "label must not contain \"" + OR + "\" together with an optional placeholder (was \"" + template
+                                + "\"), because it would read as two alternatives: change the text");
             }
         }
     }
@@ -76,46 +85,47 @@ public final class LabelTemplate {
     }
 
     /**
-     * Reads a template.
+     * Parses a template.
      *
-     * @throws IllegalArgumentException if it asks for nothing of the node, has an unknown placeholder, a lone brace, or
-     *     half of a surrogate pair, or holds {@code " or "} and asks for what a node may lack
+     * @throws IllegalArgumentException if it has no node placeholder; contains an unknown placeholder, an unmatched
+     *     brace or an unpaired surrogate; or contains both {@code " or "} and a placeholder that a node may lack
      */
     public static LabelTemplate parse(String template) {
         return new LabelTemplate(List.of(template));
     }
 
     /**
-     * A template of alternatives, each read as by {@link #parse}.
+     * Parses a template with alternatives.
      *
-     * @throws IllegalArgumentException as {@link #parse}, or if there is none, or every node can take one before the
-     *     last
+     * @throws IllegalArgumentException if there are none, one is {@linkplain #parse invalid}, or one before the last
+     *     matches every node
      */
     public static LabelTemplate firstOf(String... templates) {
         if (templates.length == 0) {
-            throw new IllegalArgumentException("label must have an alternative (was none): write for example {id}#{i}");
+            throw new IllegalArgumentException(
+                    "label must have at least one alternative (was none): write for example {id}#{i}");
         }
         return new LabelTemplate(List.of(templates));
     }
 
-    private static List<LabelPart> parts(String template) {
+    private static List<LabelPart> parseParts(String template) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(template)) {
-            throw new IllegalArgumentException(
-                    "label must be well-formed Unicode (one with half of a surrogate pair was given)");
+            throw new IllegalArgumentException("label must be well-formed Unicode (it contains an unpaired surrogate)");
         }
         List<LabelPart> parts = new ArrayList<>();
         Matcher token = TOKEN.matcher(template);
         while (token.find()) {
-            parts.add(part(template, token.group()));
+            parts.add(parsePart(template, token.group()));
         }
-        if (parts.stream().noneMatch(part -> part.kind().isOfNode())) {
-            throw new IllegalArgumentException("label must hold {id}, or all nodes have the same points (was \""
-                    + template + "\"): write for example {id}#{i}");
+        if (parts.stream().noneMatch(part -> part.kind().dependsOnNode())) {
+            throw new IllegalArgumentException(
+                    "label must contain {id}, or all nodes would have the same points (was \"" + template
+                            + "\"): write for example {id}#{i}");
         }
         return parts;
     }
 
-    private static LabelPart part(String template, String token) {
+    private static LabelPart parsePart(String template, String token) {
         for (LabelPart.Kind kind : LabelPart.Kind.values()) {
             if (kind.placeholder().equals(token)) {
                 return LabelPart.of(kind);
@@ -126,7 +136,7 @@ public final class LabelTemplate {
         }
         if (token.equals("{") || token.equals("}")) {
             throw new IllegalArgumentException(
-                    "label has a lone brace (was \"" + template + "\"): write {{ or }} where a brace is meant");
+                    "label has an unmatched brace (was \"" + template + "\"): write {{ or }} for a literal brace");
         }
         if (token.startsWith("{")) {
             throw new IllegalArgumentException("label has the unknown placeholder " + token + " (was \"" + template
@@ -139,20 +149,18 @@ public final class LabelTemplate {
         return LabelPart.literal(token);
     }
 
-    /** Whether labels of one node differ from each other. */
+    /** Returns whether every alternative includes the label number, so that a node's labels are distinct. */
     public boolean isNumbered() {
         return alternatives.stream()
                 .allMatch(parts -> parts.stream().anyMatch(part -> part.kind().isNumber()));
     }
 
-    /**
-     * The alternatives, each as {@link #parse} reads it: one, or several of which a node takes the first that it can.
-     */
+    /** Returns the text of each alternative, in order of preference. */
     public List<String> alternatives() {
         return templates;
     }
 
-    /** The names of the attributes of nodes that labels are spelled with, in the order of names. */
+    /** Returns the sorted names of the node attributes that this template uses. */
     public List<String> attributes() {
         return alternatives.stream()
                 .flatMap(List::stream)
@@ -162,51 +170,51 @@ public final class LabelTemplate {
                 .toList();
     }
 
-    /** Whether there may be a node that lacks what every alternative asks for. */
-    boolean canLack() {
+    /** Returns whether it is possible for a node to match no alternative. */
+    boolean canRejectNode() {
         return isOptional(alternatives.get(alternatives.size() - 1));
     }
 
-    /** A speller of the labels of one topology's nodes. */
+    /** Returns a formatter that expands this template for the nodes of a topology. */
     public Speller speller(Topology topology) {
         return new Speller(topology);
     }
 
-    /** Spells the labels of one topology's nodes. Not thread-safe. */
+    /** Expands the template for the nodes of one topology. Not thread-safe. */
     public final class Speller {
         private final Topology topology;
-        /** The nodes' places in the list; empty until one is asked for. */
-        private final Map<String, Integer> places = new HashMap<>();
+        /** Each node's index in the server list, filled on first use. */
+        private final Map<String, Integer> listIndexes = new HashMap<>();
 
         private Speller(Topology topology) {
             this.topology = topology;
         }
 
         /**
-         * A writer of the labels of a node.
+         * Creates a writer for a node's labels.
          *
-         * @param slots how many labels it holds at a time
-         * @throws IllegalArgumentException if the node lacks what the label asks for
+         * @param slots the number of labels that the writer buffers
+         * @throws IllegalArgumentException if the node matches no alternative
          */
         LabelWriter writer(Node node, int slots) {
             LabelPart.Kind missing = LabelPart.Kind.ID;
             for (List<LabelPart> parts : alternatives) {
-                List<LabelPart> spelled = new ArrayList<>();
+                List<LabelPart> resolved = new ArrayList<>();
                 for (LabelPart part : parts) {
-                    String text = part.kind() == LabelPart.Kind.PLACE
-                            ? Integer.toString(place(node))
+                    String text = part.kind() == LabelPart.Kind.LIST_INDEX
+                            ? Integer.toString(listIndex(node))
                             : part.kind().textOf(node);
                     if (text != null) {
-                        spelled.add(LabelPart.literal(text));
-                    } else if (!part.kind().isOfNode()) {
-                        spelled.add(part);
+                        resolved.add(LabelPart.literal(text));
+                    } else if (!part.kind().dependsOnNode()) {
+                        resolved.add(part);
                     } else {
                         missing = part.kind();
                         break;
                     }
                 }
-                if (spelled.size() == parts.size()) {
-                    return new LabelWriter(spelled, slots);
+                if (resolved.size() == parts.size()) {
+                    return new LabelWriter(resolved, slots);
                 }
             }
             List<String> attributes = missing.attributes();
@@ -214,49 +222,49 @@ public final class LabelTemplate {
                     node,
                     attributes.isEmpty() ? missing.placeholder() : attributes.get(0),
                     "node " + node.quotedId() + " has no " + missing.placeholder() + ", which the label \""
-                            + LabelTemplate.this + "\" asks for: " + missing.remedy() + "; nothing was built");
+                            + LabelTemplate.this + "\" requires: " + missing.remedy() + "; nothing was built");
         }
 
-        private int place(Node node) {
-            if (places.isEmpty()) {
-                Listing.of(topology).forEach(each -> places.put(each.id(), places.size()));
+        private int listIndex(Node node) {
+            if (listIndexes.isEmpty()) {
+                Listing.of(topology).forEach(listed -> listIndexes.put(listed.id(), listIndexes.size()));
             }
-            return Objects.requireNonNull(places.get(node.id()), "a node of the topology");
+            return Objects.requireNonNull(listIndexes.get(node.id()), "the node is not in the topology");
         }
 
-        /** The text of a label without a number, or of the first. */
+        /** Returns the bytes of a node's first or only label. */
         public byte[] text(Node node) {
             return text(node, 0);
         }
 
-        /** The text of a label. */
+        /** Returns the bytes of a node's label with the given number. */
         public byte[] text(Node node, int index) {
             LabelWriter writer = writer(node, 1);
             return Arrays.copyOf(writer.bytes(), writer.write(index, 0));
         }
 
-        /** The label for people: what is not printable is shown as {@code \x00}. */
+        /** Formats a label for display, escaping unprintable bytes in the form {@code \x00}. */
         String display(Node node, int index) {
             LabelWriter writer = writer(node, 1);
-            return shown(writer.bytes(), writer.write(index, 0));
+            return escape(writer.bytes(), writer.write(index, 0));
         }
     }
 
-    private static String shown(byte[] label, int length) {
+    private static String escape(byte[] label, int length) {
         String text = new String(label, 0, length, StandardCharsets.UTF_8);
         boolean printable = text.codePoints().allMatch(c -> c >= ' ' && c != 127 && c != 0xfffd);
         if (printable) {
             return text;
         }
-        StringBuilder shown = new StringBuilder();
+        StringBuilder escaped = new StringBuilder();
         for (int i = 0; i < length; i++) {
             int b = label[i] & 0xff;
-            shown.append(
+            escaped.append(
                     b >= ' ' && b < 127 && b != '\\'
                             ? String.valueOf((char) b)
                             : String.format(Locale.ROOT, "\\x%02x", b));
         }
-        return shown.toString();
+        return escaped.toString();
     }
 
     @Override
@@ -269,7 +277,7 @@ public final class LabelTemplate {
         return templates.hashCode();
     }
 
-    /** The template as written; alternatives with {@code " or "} between them. */
+    /** Returns the template text, with alternatives separated by {@code " or "}. */
     @Override
     public String toString() {
         return String.join(OR, templates);

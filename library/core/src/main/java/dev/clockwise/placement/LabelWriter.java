@@ -3,49 +3,48 @@ package dev.clockwise.placement;
 import java.util.List;
 
 /**
- * Writes the labels of one node into the slots of one array. The text before the first number is written once. Labels
- * are written ahead, because a hash must wait for bytes that were only just written. Not thread-safe.
+ * Writes one node's ring point labels into fixed-size slots of a shared array. The constant prefix before the first
+ * number is written only once. Several labels are written before any is hashed, because reading bytes that were just
+ * stored stalls the CPU. Not thread-safe.
  */
 final class LabelWriter {
 
     private final byte[] bytes;
-    /** The size of a slot. */
-    private final int room;
-    /** How many bytes stay. */
-    private final int fixed;
-    /** What is written behind them. */
-    private final LabelPart[] parts;
+    private final int slotBytes;
+    private final int prefixLength;
+    /** The parts that follow the constant prefix. */
+    private final LabelPart[] variableParts;
 
-    private int end;
+    private int writeIndex;
 
     LabelWriter(List<LabelPart> label, int slots) {
-        room = label.stream().mapToInt(LabelPart::room).sum();
-        bytes = new byte[Math.multiplyExact(slots, room)];
+        slotBytes = label.stream().mapToInt(LabelPart::maxBytes).sum();
+        bytes = new byte[Math.multiplyExact(slots, slotBytes)];
         int first = 0;
         while (first < label.size() && !label.get(first).kind().isNumber()) {
             append(label.get(first++).text());
         }
-        fixed = end;
+        prefixLength = writeIndex;
         for (int slot = 1; slot < slots; slot++) {
-            System.arraycopy(bytes, 0, bytes, start(slot), fixed);
+            System.arraycopy(bytes, 0, bytes, start(slot), prefixLength);
         }
-        parts = label.subList(first, label.size()).toArray(LabelPart[]::new);
+        variableParts = label.subList(first, label.size()).toArray(LabelPart[]::new);
     }
 
-    /** The array that holds the slots. */
+    /** Returns the backing array. */
     byte[] bytes() {
         return bytes;
     }
 
-    /** Where a slot starts in the array. */
+    /** Returns the offset of a slot in the array. */
     int start(int slot) {
-        return slot * room;
+        return slot * slotBytes;
     }
 
-    /** Writes label {@code index} to a slot and gives its length. */
+    /** Writes label number {@code index} to a slot and returns its length. */
     int write(int index, int slot) {
-        end = start(slot) + fixed;
-        for (LabelPart part : parts) {
+        writeIndex = start(slot) + prefixLength;
+        for (LabelPart part : variableParts) {
             switch (part.kind()) {
                 case INDEX -> appendDecimal(index);
                 case INDEX_FROM_1 -> appendDecimal(index + 1);
@@ -53,22 +52,22 @@ final class LabelWriter {
                 default -> append(part.text());
             }
         }
-        return end - start(slot);
+        return writeIndex - start(slot);
     }
 
     private void append(byte[] text) {
-        System.arraycopy(text, 0, bytes, end, text.length);
-        end += text.length;
+        System.arraycopy(text, 0, bytes, writeIndex, text.length);
+        writeIndex += text.length;
     }
 
     private void appendDecimal(int number) {
-        int start = end;
+        int start = writeIndex;
         int rest = number;
         do {
-            bytes[end++] = (byte) ('0' + rest % 10);
+            bytes[writeIndex++] = (byte) ('0' + rest % 10);
             rest /= 10;
         } while (rest > 0);
-        for (int i = start, j = end - 1; i < j; i++, j--) {
+        for (int i = start, j = writeIndex - 1; i < j; i++, j--) {
             byte swap = bytes[i];
             bytes[i] = bytes[j];
             bytes[j] = swap;
@@ -77,7 +76,7 @@ final class LabelWriter {
 
     private void appendLittleEndian(int number) {
         for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-            bytes[end++] = (byte) (number >>> shift);
+            bytes[writeIndex++] = (byte) (number >>> shift);
         }
     }
 }

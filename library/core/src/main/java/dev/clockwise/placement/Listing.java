@@ -10,100 +10,101 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The order in which another system lists its servers, which some rules place by: the attribute {@value #ORDER} of the
- * nodes, an integer from 0.
+ * Orders nodes as in another system's server list, for rules whose placement depends on that order. The order comes
+ * from each node's {@value #ORDER} attribute, a non-negative integer.
  *
- * <p>Nodes with an order come before those without; where it does not distinguish two, the order of ids does. Native
- * placements never ask for it.
+ * <p>Nodes without the attribute come last, and ties are broken by id. Among native placements, only jump uses it.
  */
 public final class Listing {
 
-    /** The attribute that holds a node's place. */
+    /** The attribute that contains a node's position in the list. */
     public static final String ORDER = "order";
 
-    private static final int LAST = Integer.MAX_VALUE;
+    private static final int UNORDERED = Integer.MAX_VALUE;
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
 
-    /** A node and its place, which is read once. */
+    /** A node with its parsed order, so that sorting parses it only once. */
     private record Listed(int order, Node node) {}
 
     private Listing() {}
 
     /**
-     * All nodes of a topology, drained ones too, in the order of the list. O(nodes log nodes).
+     * Returns all nodes, including drained ones, in list order. O(nodes log nodes).
      *
-     * @throws IllegalArgumentException if an order is no integer from 0 to 2^31 - 2
+     * @throws IllegalArgumentException if an order is not an integer from 0 to 2^31 - 2
      */
     public static List<Node> of(Topology topology) {
-        // The topology has them in the order of ids, and sorting keeps that of equals.
+        // The nodes are already sorted by id, and the sort is stable.
         return topology.nodes().stream()
-                .map(node -> new Listed(order(node), node))
+                .map(node -> new Listed(parseOrder(node), node))
                 .sorted(Comparator.comparingInt(Listed::order))
                 .map(Listed::node)
                 .toList();
     }
 
-    /** The active nodes of a topology in the order of the list. */
+    /** Returns the active nodes in list order. */
     public static List<Node> active(Topology topology) {
         return of(topology).stream().filter(Node::isActive).toList();
     }
 
     /**
-     * Refuses two nodes at one place, which a list cannot have: who comes first would be a guess. O(nodes).
+     * Checks that no two nodes have the same order, which would make the list ambiguous. O(nodes).
      *
-     * @throws IllegalArgumentException if two nodes, active or not, have the same order; also as {@link #of}
+     * @throws IllegalArgumentException if an order is invalid, or two nodes (active or not) share one
      */
     public static void requireDistinct(Topology topology) {
-        Map<Integer, Node> taken = new HashMap<>();
+        Map<Integer, Node> nodesByOrder = new HashMap<>();
         for (Node node : topology.nodes()) {
-            int order = order(node);
-            Node other = order == LAST ? null : taken.putIfAbsent(order, node);
+            int order = parseOrder(node);
+            Node other = order == UNORDERED ? null : nodesByOrder.putIfAbsent(order, node);
             if (other != null) {
-                throw new IllegalArgumentException("order must be another for each node (nodes " + other.quotedId()
-                        + " and " + node.quotedId() + " both have " + order
-                        + "): number the nodes as the other system lists them; nothing was built");
+                throw new IllegalArgumentException(
+                        "order must be unique (nodes " + other.quotedId() + " and " + node.quotedId() + " both have "
+                                + order + "): number the nodes as the other system lists them; nothing was built");
             }
         }
     }
 
     /**
-     * The place after all others in the list. O(nodes).
+     * Returns one more than the highest order in use. O(nodes).
      *
-     * @throws IllegalArgumentException as {@link #of}
+     * @throws IllegalArgumentException if an order is invalid
      */
-    private static int next(Topology topology) {
+    private static int nextOrder(Topology topology) {
         return topology.nodes().stream()
-                        .mapToInt(Listing::order)
-                        .filter(order -> order < LAST)
+                        .mapToInt(Listing::parseOrder)
+                        .filter(order -> order < UNORDERED)
                         .max()
                         .orElse(-1)
                 + 1;
     }
 
     /**
-     * The node as it joins a topology: last in the list, where its rule asks for places in one. O(nodes).
+     * Prepares a node for joining a topology. If the rule uses list order, returns a copy positioned at the end of the
+     * list; otherwise returns the node unchanged. O(nodes).
      *
-     * @throws IllegalArgumentException as {@link #of}, where it does
+     * @throws IllegalArgumentException if the rule uses list order and an existing order is invalid
      */
     public static Node joining(Node node, Topology topology) {
         return topology.rule().attributes().contains(ORDER)
-                ? node.withAttribute(ORDER, Integer.toString(next(topology)))
+                ? node.withAttribute(ORDER, Integer.toString(nextOrder(topology)))
                 : node;
     }
 
-    private static int order(Node node) {
+    private static int parseOrder(Node node) {
         String order = node.attribute(ORDER);
         if (order == null) {
-            return LAST;
+            return UNORDERED;
         }
-        int parsed = NUMBER.matcher(order).matches() ? (int) Math.min(Long.parseLong(order), LAST) : LAST;
-        if (parsed == LAST) {
+        int parsed = NUMBER.matcher(order).matches() ? (int) Math.min(Long.parseLong(order), UNORDERED) : UNORDERED;
+        if (parsed == UNORDERED) {
             throw new RefusedNodeException(
                     node,
                     ORDER,
                     "order of node " + node.quotedId() + " must be an integer from 0 to "
-                            + (LAST - 1) + " (was \"" + order + "\"): number the nodes as the other system lists them;"
+                            + (UNORDERED - 1) + " (was \"" + order
+                            + "\"): number the nodes as the other system lists them;"
                             + " nothing was built");
         }
         return parsed;

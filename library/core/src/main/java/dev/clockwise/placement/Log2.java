@@ -1,23 +1,22 @@
 package dev.clockwise.placement;
 
 /**
- * The binary logarithm in fixed point, by integer arithmetic that is the same in any language.
+ * Fixed-point base-2 logarithms, using integer arithmetic so that results are reproducible in any language.
  *
- * <p>The digits of the fraction come from repeated squaring: where the square of a mantissa in [1, 2) reaches 2, the
- * next digit is 1 and the square is halved. Mantissas are cut to 64 bits, which makes the result monotone and at most
- * 2^-47 too great as a {@linkplain #negated negated} value. Stateless.
+ * <p>Fraction bits are found by repeated squaring: if the square of a mantissa in [1, 2) reaches 2, the next bit is 1
+ * and the square is halved. Mantissas are truncated to 64 bits, so {@link #negated} is monotonic and overestimates by
+ * at most 2^-47. Stateless.
  */
 final class Log2 {
 
-    /** How many binary digits a fraction has. */
     static final int FRACTION_BITS = 48;
 
-    /** How far {@link #atMostNegated} may fall short of {@link #negated}: 2^-10. */
-    static final long WIDTH = 1L << (FRACTION_BITS - 10);
+    /** The maximum amount by which {@link #negatedLowerBound} underestimates {@link #negated}: 2^-10. */
+    static final long MAX_BOUND_ERROR = 1L << (FRACTION_BITS - 10);
 
     private static final int TABLE_BITS = 11;
 
-    /** The fraction of the logarithm of 1 + i / 2^11, and a last entry for 2. */
+    /** Entry i is log2(1 + i / 2^11) in fixed point, for i from 0 to 2^11 inclusive. */
     private static final long[] TABLE = table();
 
     private Log2() {}
@@ -32,22 +31,24 @@ final class Log2 {
     }
 
     /**
-     * -log2(x / 2^64) in units of 2^-48, for unsigned x above 0: from 1, for the greatest x, to 64 * 2^48 for 1. A
-     * greater x never gives a greater value. 48 multiplications.
+     * Returns -log2(x / 2^64) in units of 2^-48, for unsigned x above 0. The result is non-increasing, from 64 * 2^48
+     * for x = 1 down to 1 for the maximum x. Costs 48 multiplications.
      */
     static long negated(long x) {
         int zeros = Long.numberOfLeadingZeros(x);
         return ((zeros + 1L) << FRACTION_BITS) - fraction(x << zeros);
     }
 
-    /** A value that {@link #negated} does not fall short of, nor pass by more than {@link #WIDTH}. O(1). */
-    static long atMostNegated(long x) {
+    /**
+     * Returns a lower bound for {@link #negated} that is within {@link #MAX_BOUND_ERROR} of it, using one table lookup.
+     */
+    static long negatedLowerBound(long x) {
         int zeros = Long.numberOfLeadingZeros(x);
         int index = (int) ((x << zeros << 1) >>> (Long.SIZE - TABLE_BITS));
         return ((zeros + 1L) << FRACTION_BITS) - TABLE[index + 1];
     }
 
-    /** The digits after the point of the logarithm of {@code mantissa / 2^63}, which lies in [1, 2). */
+    /** Returns the fraction bits of log2({@code mantissa / 2^63}), whose argument is in [1, 2). */
     private static long fraction(long mantissa) {
         long m = mantissa;
         long digits = 0;

@@ -8,39 +8,40 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
 /**
- * Maglev: a table of a prime number of entries, which nodes fill by turns, each in an order of its own; a key belongs
- * to the owner of the entry that is its position modulo the size of the table.
+ * Maglev hashing. Nodes take turns claiming entries in a prime-sized table, each following its own permutation. A key
+ * belongs to the entry at its position modulo the table size.
  *
- * <p>Even by construction: of nodes of one weight, none has over one entry more than another. The price is movement: a
- * change of nodes or weights also moves some keys between nodes that did not change ({@link
- * dev.clockwise.Movement#needless}), for ten nodes that join or leave 0.25 % of all keys on average. With more nodes
- * than a hundredth of the entries, an entry more or less is over 1 % of a node's share, and most of what moves is
- * needless. Losing a node may let more than one into a preference list. A node takes turns as often as its weight over
- * the greatest weight says, so one of very small weight may come too late to have any entry; it then owns nothing, and
- * stands at the end of preference lists. The size of the table is part of the mapping; a space of fewer positions
- * leaves some entries unused. Specified in {@code docs/formats/maglev-v1.md}. Eisenbud et al., "Maglev: A Fast and
+ * <p>Balance is nearly perfect: nodes of equal weight differ by at most one entry. In exchange, a change also moves
+ * some keys between unchanged nodes ({@link dev.clockwise.Movement#needless}), on average 0.25% of all keys for a join
+ * or leave with ten nodes. With fewer than 100 entries per node, one entry exceeds 1% of a node's share and most
+ * movement is needless. Removing a node may change more than one member of a preference list.
+ *
+ * <p>A node's turns are proportional to its weight, so a very light node may get no entries. It then owns nothing and
+ * comes last in preference lists. Changing the table size changes the mapping, and a hash space smaller than the table
+ * leaves entries unused.
+ *
+ * <p>Lookups are O(1), each entry uses 2 bytes, and building takes expected O(table × log(table × nodes)) time.
+ * Immutable and thread-safe. Specified in {@code docs/formats/maglev-v1.md}. See Eisenbud et al., "Maglev: A Fast and
  * Reliable Software Network Load Balancer", NSDI 2016, section 3.4.
  *
- * <p>Lookup O(1); 2 bytes an entry; built in O(table × log(table × nodes)) expected. Immutable and thread-safe.
- *
- * @param keyHash how a key becomes a position; default XXH3-64
- * @param table how many entries the table has, a prime; default 65,537
+ * @param keyHash maps keys to positions; XXH3-64 by default
+ * @param table the table size, a prime; 65,537 by default
  */
 public record MaglevRule(PositionHash keyHash, int table) implements PlacementRule {
 
-    /** The number of entries unless asked otherwise, 128 KB of them. */
+    /** The default table size, which uses 128 KB. */
     public static final int DEFAULT_TABLE = 65_537;
 
-    /** The greatest number of entries, the last prime before 2^22. */
+    /** The maximum table size, the largest prime below 2^22. */
     public static final int MAX_TABLE = 4_194_301;
 
-    /** The table of 65,537 entries over the native key hash. */
+    /** Maglev with the default table size and the native key hash. */
     public static final MaglevRule NATIVE = new MaglevRule(PositionHash.NATIVE, DEFAULT_TABLE);
 
     /**
-     * Checks the size of the table.
+     * Validates the table size.
      *
-     * @throws IllegalArgumentException if it is no prime, or above {@value #MAX_TABLE}
+     * @throws IllegalArgumentException if it is not prime or exceeds {@value #MAX_TABLE}
      */
     public MaglevRule {
         if (table > MAX_TABLE || !isPrime(table)) {
@@ -50,9 +51,9 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
     }
 
     /**
-     * A table of so many entries over the native key hash.
+     * Creates a rule with the given table size and the native key hash.
      *
-     * @throws IllegalArgumentException if {@code table} is no prime, or above {@value #MAX_TABLE}
+     * @throws IllegalArgumentException if {@code table} is not prime or exceeds {@value #MAX_TABLE}
      */
     public static MaglevRule ofTable(int table) {
         return new MaglevRule(PositionHash.NATIVE, table);
@@ -67,14 +68,14 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
         return number >= 2;
     }
 
-    /** The prime nearest to a number, the greater of two. */
+    /** Returns the nearest valid prime, preferring the larger on a tie. */
     private static int nearestPrime(int number) {
-        int near = Math.max(2, Math.min(number, MAX_TABLE));
+        int clamped = Math.max(2, Math.min(number, MAX_TABLE));
         int distance = 0;
-        while (!isPrime(near + distance) && !isPrime(near - distance)) {
+        while (!isPrime(clamped + distance) && !isPrime(clamped - distance)) {
             distance++;
         }
-        return isPrime(near + distance) ? near + distance : near - distance;
+        return isPrime(clamped + distance) ? clamped + distance : clamped - distance;
     }
 
     @Override
@@ -89,10 +90,11 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = ActiveNodes.activeIn(topology);
+        long active = ActiveNodes.countIn(topology);
         if (active > table) {
-            throw new IllegalArgumentException("nodes must be at most the entries of maglev's table (was " + active
-                    + ", entries " + table + "): take a larger prime, at least 100 × the nodes; nothing was built");
+            throw new IllegalArgumentException(
+                    "the node count must not exceed the maglev table size (was " + active + ", table size " + table
+                            + "): use a larger prime, at least 100 × the node count; nothing was built");
         }
         return active < 2
                 ? new Footprint(active, Footprint.array(active + 1, Long.BYTES))
@@ -104,8 +106,9 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
         Footprint footprint = footprint(topology);
         ActiveNodes members = new ActiveNodes(topology);
         Residues residues = members.count() < 2
-                ? ResidueRuns.whole(keyHash.space(), members)
+                ? ResidueRuns.singleOwner(keyHash.space(), members)
                 : new ResidueTable(keyHash.space(), members, MaglevTable.of(members.active(), table));
-        return new PositionPlacement(topology, keyHash, residues, footprint, Walk.ofTable(residues, members, table));
+        return new PositionPlacement(
+                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, members, table));
     }
 }

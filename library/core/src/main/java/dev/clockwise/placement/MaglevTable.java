@@ -7,12 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Fills maglev's table: each node prefers the entries in an order of its own, and nodes take turns at taking the entry
- * that they prefer among those left.
+ * Populates a Maglev lookup table. Each node has its own permutation of the entries, and nodes take turns claiming the
+ * first free entry in their permutation.
  *
- * <p>The order of a node is offset, offset + skip, offset + 2·skip, … modulo the number of entries M, a prime, with
- * offset = XXH3-64 of its id modulo M and skip = XXH64 of its id modulo (M − 1) plus 1, both of the id's UTF-8 bytes
- * and unsigned.
+ * <p>A node's permutation is offset, offset + skip, offset + 2·skip, … modulo the prime table size M, where offset =
+ * XXH3-64(id) mod M and skip = XXH64(id) mod (M − 1) + 1. Both hashes are unsigned and use the id's UTF-8 bytes.
  */
 final class MaglevTable {
 
@@ -20,28 +19,28 @@ final class MaglevTable {
 
     private MaglevTable() {}
 
-    /** The owners of the entries, by number: one entry for each turn. */
-    static int[] of(List<Node> nodes, int entries) {
+    /** Returns the owner's node index for each table entry. */
+    static int[] of(List<Node> nodes, int tableSize) {
         int[] offsets = new int[nodes.size()];
         int[] skips = new int[nodes.size()];
         long[] weights = new long[nodes.size()];
         for (int node = 0; node < offsets.length; node++) {
             String id = nodes.get(node).id();
-            offsets[node] = offset(id, entries);
-            skips[node] = skip(id, entries);
+            offsets[node] = offset(id, tableSize);
+            skips[node] = skip(id, tableSize);
             weights[node] = nodes.get(node).scaledWeight();
         }
-        return populate(offsets, skips, weights, entries);
+        return populate(offsets, skips, weights, tableSize);
     }
 
-    /** The first entry of a node's order. */
-    static int offset(String id, int entries) {
-        return remainder(HashFunction.XXH3_64, id, entries);
+    /** Returns the first entry of a node's permutation. */
+    static int offset(String id, int tableSize) {
+        return remainder(HashFunction.XXH3_64, id, tableSize);
     }
 
-    /** The step from entry to entry of a node's order, from 1 to {@code entries - 1}. */
-    static int skip(String id, int entries) {
-        return remainder(HashFunction.XXH64, id, entries - 1) + 1;
+    /** Returns the step of a node's permutation, from 1 to {@code tableSize - 1}. */
+    static int skip(String id, int tableSize) {
+        return remainder(HashFunction.XXH64, id, tableSize - 1) + 1;
     }
 
     private static int remainder(HashFunction function, String id, int divisor) {
@@ -50,25 +49,25 @@ final class MaglevTable {
     }
 
     /**
-     * The owners of the entries, given each node's order. O(entries × log(entries × nodes)) expected; at worst each
-     * node goes through its order once, O(entries × nodes).
+     * Returns the owner's node index for each table entry. Expected time is O(M × log(M × nodes)) for table size M; the
+     * worst case is O(M × nodes).
      *
-     * @param offsets the first entry of each node's order
-     * @param skips the step of each node's order, from 1 to {@code entries - 1}
-     * @param weights how often nodes take turns, in proportion
-     * @param entries how many entries there are, a prime
+     * @param offsets the first entry of each node's permutation
+     * @param skips the step of each node's permutation, from 1 to {@code tableSize - 1}
+     * @param weights the relative frequency of each node's turns
+     * @param tableSize the table size, a prime
      */
-    static int[] populate(int[] offsets, int[] skips, long[] weights, int entries) {
-        int[] owners = new int[entries];
+    static int[] populate(int[] offsets, int[] skips, long[] weights, int tableSize) {
+        int[] owners = new int[tableSize];
         Arrays.fill(owners, FREE);
         int[] preferred = offsets.clone();
-        WeightedTurns turns = new WeightedTurns(weights, entries);
-        for (int taken = 0; taken < entries; taken++) {
+        WeightedRoundRobin turns = new WeightedRoundRobin(weights, tableSize);
+        for (int taken = 0; taken < tableSize; taken++) {
             int node = turns.next();
             int entry = preferred[node];
             while (owners[entry] != FREE) {
                 entry += skips[node];
-                entry -= entry >= entries ? entries : 0;
+                entry -= entry >= tableSize ? tableSize : 0;
             }
             owners[entry] = node;
             preferred[node] = entry;

@@ -10,17 +10,18 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * Position modulo the number of nodes, each node repeated by its weight: the baseline that everyone compares with.
+ * Assigns a key by its hash modulo the number of nodes, repeating each node according to its weight. This is the usual
+ * baseline for comparing placements.
  *
- * <p>Nodes are numbered in the order of their ids; weights are brought to the smallest whole numbers that keep their
- * proportions. Even to within one position, but a change of the set remaps nearly all keys: of keys spread evenly, all
- * but 1 in max(n, m) when n nodes become m. Immutable and thread-safe.
+ * <p>Nodes are numbered in id order, and weights are reduced to the smallest integers with the same proportions.
+ * Balance is nearly perfect, but a change remaps almost every key: going from n to m nodes keeps only about 1 in max(n,
+ * m) in place. Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position; default XXH3-64
+ * @param keyHash maps keys to positions; XXH3-64 by default
  */
 public record ModuloRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Modulo of the native key hash. */
+    /** Modulo placement with the native key hash. */
     public static final ModuloRule NATIVE = new ModuloRule(PositionHash.NATIVE);
 
     @Override
@@ -36,22 +37,19 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
     @Override
     public Footprint footprint(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        // One more than there are nodes, or a refusal.
-        int firsts = firstResidues(active).length;
-        return new Footprint(active.size(), Footprint.array(firsts, Long.BYTES));
+        // Always the node count plus one; the call also validates the weights.
+        int arrayLength = firstResidues(active).length;
+        return new Footprint(active.size(), Footprint.array(arrayLength, Long.BYTES));
     }
 
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
         ResidueRuns residues = new ResidueRuns(keyHash.space(), members, firstResidues(members.active()));
-        return new PositionPlacement(topology, keyHash, residues, footprint(topology), Walk.ofModulo(residues));
+        return new PositionPlacement(topology, keyHash, residues, footprint(topology), LookupTracer.ofModulo(residues));
     }
 
-    /**
-     * Whether the smallest whole weights in proportion sum to less than 2^63, so that {@link #place} can repeat nodes
-     * by them.
-     */
+    /** Returns whether the reduced integer weights sum to less than 2^63, as {@link #place} requires. */
     public boolean canPlace(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         BigInteger sum = active.stream().map(ModuloRule::scaled).reduce(BigInteger.ZERO, BigInteger::add);
@@ -62,21 +60,21 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
         return nodes.stream().map(ModuloRule::scaled).reduce(BigInteger.ZERO, BigInteger::gcd);
     }
 
-    /** For each node its first residue, then their number: running sums of the smallest whole weights in proportion. */
+    /** Returns the prefix sums of the reduced integer weights: each node's first residue, followed by the modulus. */
     private static long[] firstResidues(List<Node> nodes) {
-        BigInteger common = commonDivisor(nodes);
-        long[] firsts = new long[nodes.size() + 1];
+        BigInteger gcd = commonDivisor(nodes);
+        long[] firstResidues = new long[nodes.size() + 1];
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < nodes.size(); i++) {
-            sum = sum.add(scaled(nodes.get(i)).divide(common));
+            sum = sum.add(scaled(nodes.get(i)).divide(gcd));
             if (sum.bitLength() > 63) {
                 throw new IllegalArgumentException(
-                        "modulo repeats each node by its weight, at most 2^63 - 1 times in all (was " + sum
+                        "modulo repeats each node by its weight, at most 2^63 - 1 times in total (was " + sum
                                 + " or more): use weights with simpler proportions; nothing was built");
             }
-            firsts[i + 1] = sum.longValueExact();
+            firstResidues[i + 1] = sum.longValueExact();
         }
-        return firsts;
+        return firstResidues;
     }
 
     private static BigInteger scaled(Node node) {

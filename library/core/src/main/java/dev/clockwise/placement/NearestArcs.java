@@ -6,10 +6,16 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The cells of {@link Boundary#NEAREST}: each reaches half-way to the neighbours of its point. O(points). */
+/**
+ * Computes a ring's cells for {@link Boundary#NEAREST}, where each cell extends halfway to the neighboring points.
+ * O(points).
+ */
 final class NearestArcs {
 
-    /** A cell with the rank of its point. A walk meets the losers, which own nothing, after it. */
+    /**
+     * A range of positions owned by the point with the given sorted index. The losers are tied points that own nothing;
+     * a ring walk visits them after this cell.
+     */
     record Cell(BigInteger start, int point, List<Integer> losers) {}
 
     private final Space space;
@@ -20,7 +26,7 @@ final class NearestArcs {
         this.points = points;
     }
 
-    /** The cells of at least one point, from position 0 on. */
+    /** Returns the cells in order from position 0. There must be at least one point. */
     static List<Cell> of(Space space, RingPoints points) {
         List<Cell> arcs = new NearestArcs(space, points).arcs();
         int lowest = 0;
@@ -30,7 +36,7 @@ final class NearestArcs {
         List<Cell> sorted = new ArrayList<>(arcs.subList(lowest, arcs.size()));
         sorted.addAll(arcs.subList(0, lowest));
         if (sorted.get(0).start.signum() > 0) {
-            // The last arc goes on from the end of the space to here, and its losers are met here.
+            // The last arc wraps around, so split it in two and attach its losers to the part that starts at 0.
             Cell last = sorted.remove(sorted.size() - 1);
             sorted.add(0, new Cell(BigInteger.ZERO, last.point, last.losers));
             sorted.add(new Cell(last.start, last.point, List.of()));
@@ -38,37 +44,37 @@ final class NearestArcs {
         return sorted;
     }
 
-    /** The arcs in the order of the ring, from that of the first point on. */
+    /** Returns the arcs in ring order, starting with the arc of the first point. */
     private List<Cell> arcs() {
         List<Cell> arcs = new ArrayList<>();
         if (points.endOfTie(0) == points.count()
                 && space.size().bitLength() <= 2
                 && space.size().intValue() < 3) {
-            arcs.add(onlyAbove());
+            arcs.add(singleCell());
             return arcs;
         }
-        Position before = points.position(points.count() - 1);
+        Position previous = points.position(points.count() - 1);
         for (int first = 0, end; first < points.count(); first = end) {
             end = points.endOfTie(first);
-            BigInteger at = points.position(first).toBigInteger();
-            BigInteger gap = at.subtract(before.toBigInteger()).mod(space.size());
+            BigInteger position = points.position(first).toBigInteger();
+            BigInteger gap = position.subtract(previous.toBigInteger()).mod(space.size());
             BigInteger half = (gap.signum() == 0 ? space.size() : gap).shiftRight(1);
             BigInteger start =
-                    before.toBigInteger().add(half).add(BigInteger.ONE).mod(space.size());
+                    previous.toBigInteger().add(half).add(BigInteger.ONE).mod(space.size());
             dropEmpty(arcs, start);
             List<Integer> losers = new ArrayList<>();
             arcs.add(new Cell(start, first, losers));
-            for (int place = 1; place < end - first - 1; place++) {
-                losers.add(first + place);
+            for (int i = 1; i < end - first - 1; i++) {
+                losers.add(first + i);
             }
             if (end - first > 1) {
-                // Where all points lie at one position, each is the neighbour on both sides, and the one before is
-                // nearer.
-                BigInteger above =
-                        gap.signum() == 0 ? at : at.add(BigInteger.ONE).mod(space.size());
+                // If all points coincide, the distance is the same in both directions, so the preceding point wins.
+                BigInteger above = gap.signum() == 0
+                        ? position
+                        : position.add(BigInteger.ONE).mod(space.size());
                 arcs.add(new Cell(above, end - 1, new ArrayList<>()));
             }
-            before = points.position(first);
+            previous = points.position(first);
         }
         if (arcs.size() > 1) {
             dropEmpty(arcs, arcs.get(0).start);
@@ -76,19 +82,19 @@ final class NearestArcs {
         return arcs;
     }
 
-    /** The whole of a space of one or two positions, of which one has all points: none lies below it. */
-    private Cell onlyAbove() {
+    /** Handles a space of one or two positions in which all points coincide. The last point then owns everything. */
+    private Cell singleCell() {
         List<Integer> losers = new ArrayList<>();
-        for (int place = 0; place < points.count() - 1; place++) {
-            losers.add(place);
+        for (int i = 0; i < points.count() - 1; i++) {
+            losers.add(i);
         }
         return new Cell(BigInteger.ZERO, points.count() - 1, losers);
     }
 
-    /** Drops the last arc if the next one starts where it does; its owner is met after the arc before. */
-    private static void dropEmpty(List<Cell> arcs, BigInteger next) {
+    /** Drops the last arc if it is empty, and records its point as a loser of the preceding arc. */
+    private static void dropEmpty(List<Cell> arcs, BigInteger nextStart) {
         int last = arcs.size() - 1;
-        if (last > 0 && arcs.get(last).start.equals(next)) {
+        if (last > 0 && arcs.get(last).start.equals(nextStart)) {
             arcs.get(last - 1).losers.add(arcs.remove(last).point);
         }
     }

@@ -1,8 +1,11 @@
 package dev.clockwise.placement;
 
-/** The order in which nodes are met from a cell on. Immutable and thread-safe. */
+/**
+ * The order in which candidate nodes are visited when building the preference list for a cell (arc, slot or table
+ * entry). Immutable and thread-safe.
+ */
 interface NodeOrder {
 
-    /** The number of the node that is met at a step, from 0; the cell's owner at the first. */
+    /** Returns the index of the node visited at a zero-based step. Step 0 is the cell's owner. */
     int numberAt(int cell, int step);
 }

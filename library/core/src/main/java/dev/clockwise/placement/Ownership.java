@@ -7,28 +7,28 @@ import dev.clockwise.Space;
 import java.util.List;
 
 /**
- * Who owns which positions of a space, and how well that is known: position by position in numbered cells ({@link
- * Partition}), or only by what theory expects ({@link ExpectedOwnership}).
+ * The assignment of hash positions to nodes. It is either an explicit {@link Partition} of the space, which allows
+ * exact analysis, or an {@link ExpectedOwnership}, which allows only statistical analysis.
  *
- * <p>This is what lookup, balance and movement see of any placement. Immutable and thread-safe.
+ * <p>Lookups, balance and movement all access a placement through this interface. Immutable and thread-safe.
  */
 public sealed interface Ownership permits Partition, ExpectedOwnership {
 
-    /** The space that is owned. */
+    /** Returns the hash space. */
     Space space();
 
-    /** The active nodes, in the order of their ids. */
+    /** Returns the active nodes, in id order. */
     List<Node> nodes();
 
-    /** The owner of a position in a narrow space; {@link Node#NONE} where no node is active. */
+    /** Returns the owner of a position in a space of at most 2^64, or {@link Node#NONE} if no node is active. */
     Node ownerAt(long position);
 
-    /** The owner of a position of the space; {@link Node#NONE} where no node is active. */
+    /** Returns the owner of a position, or {@link Node#NONE} if no node is active. */
     Node ownerAt(Position position);
 
-    /** The preference list of a position in a narrow space. */
+    /** Returns the preference list of a position in a space of at most 2^64. */
     PreferenceList ownersAt(long position, int copies);
 
-    /** The preference list of a position of the space. */
+    /** Returns the preference list of a position. */
     PreferenceList ownersAt(Position position, int copies);
 }

@@ -5,35 +5,34 @@ import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 
 /**
- * Which positions of a space each node owns, exactly: numbered cells that cover the space, each with one owner and one
- * preference list.
+ * An exact division of a hash space into numbered <em>cells</em>, each with one owner and one preference list.
  *
- * <p>Cells are neighbouring positions ({@link Arcs}) or classes of positions modulo a number ({@link
- * Residues}). Immutable and thread-safe.
+ * <p>A cell is either a contiguous range of positions ({@link Arcs}) or a set of residue classes modulo some number
+ * ({@link Residues}). Immutable and thread-safe.
  */
 public sealed interface Partition extends Ownership permits Arcs, Residues {
 
-    /** How many cells there are; they are numbered from 0. At least one. */
+    /** Returns the number of cells, at least 1. Cells are numbered from 0. */
     int cells();
 
-    /** The cell of a position in a narrow space; in a wide space, of the position with upper word 0. */
+    /** Returns the cell that contains an unsigned 64-bit position. */
     int cellAt(long position);
 
-    /** The cell of a position of the space. */
+    /** Returns the cell that contains a position. */
     int cellAt(Position position);
 
-    /** The owner of a cell; {@link Node#NONE} where no node is active. */
+    /** Returns the owner of a cell, or {@link Node#NONE} if no node is active. */
     Node owner(int cell);
 
-    /** The number of a cell's owner in {@link #nodes()}, or that list's size where no node is active. */
+    /** Returns the index of a cell's owner in {@link #nodes()}, or the size of that list if no node is active. */
     int ownerNumber(int cell);
 
-    /** The preference list of a cell. */
+    /** Returns the preference list of a cell. */
     PreferenceList owners(int cell, int copies);
 
-    /** Writes the preference list of a cell, as long as the array, and returns its size. */
-    default int owners(int cell, Node[] into) {
-        return owners(cell, into.length).copyInto(into);
+    /** Writes up to {@code result.length} nodes of a cell's preference list and returns the number written. */
+    default int owners(int cell, Node[] result) {
+        return owners(cell, result.length).copyInto(result);
     }
 
     @Override

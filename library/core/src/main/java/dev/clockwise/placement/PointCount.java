@@ -3,40 +3,38 @@ package dev.clockwise.placement;
 import java.math.BigDecimal;
 
 /**
- * How many points a node of some weight has: a number for each unit of weight, or a part of a number for all nodes
- * together.
+ * Converts a node's weight to its number of ring points, either per unit of weight or as a share of a ring-wide total.
  *
- * <p>The usual ones are {@link WeightCount}; other systems' arithmetic is in {@code dev.clockwise.dialect}.
- * Implementations are immutable, thread-safe, and distinguished by their names.
+ * <p>{@link WeightCount} provides the standard rules, and {@code dev.clockwise.dialect} reproduces other systems'
+ * arithmetic. Implementations are immutable, thread-safe and identified by name.
  */
 public interface PointCount {
 
     /**
-     * What a count depends on beside a node's weight.
+     * The ring-wide inputs to a point count.
      *
-     * @param points points per unit of weight, or for each node on average
-     * @param perLabel points that one label gives
-     * @param total the sum of the weights of the active nodes
-     * @param nodes how many active nodes there are
+     * @param points the number of points per unit of weight, or per node on average
+     * @param perLabel the number of points generated from each label
+     * @param total the total weight of the active nodes
+     * @param nodes the number of active nodes
      */
     record Totals(int points, int perLabel, BigDecimal total, int nodes) {
 
-        /** How many labels give that many points. */
+        /** Returns {@code points} expressed as a number of labels. */
         public int labels() {
             return points / perLabel;
         }
     }
 
-    /** How many points an active node of that weight has. */
+    /** Returns the number of points for an active node with the given weight. */
     long of(Totals totals, BigDecimal weight);
 
     /**
-     * Whether a node's number is its part of that of all nodes together, so that it changes with the others; else it
-     * depends on the node's own weight, or on none.
+     * Returns whether a node's count is a share of a ring-wide total, and therefore changes when other nodes change.
      */
     boolean isShare();
 
-    /** The word that documents use, such as {@code per-weight}. */
+    /** Returns the name used in topology documents, such as {@code per-weight}. */
     @Override
     String toString();
 }

@@ -6,37 +6,37 @@ import dev.clockwise.Topology;
 import java.util.function.Consumer;
 
 /**
- * How the nodes of a ring get their points, as data: from labels, from the nodes themselves,
- * or as some other system makes them.
+ * Determines where a ring's points (virtual nodes) come from: hashed labels, explicit lists, or another system's
+ * algorithm.
  *
- * <p>Implementations are immutable, equal when they give the same points, and thread-safe.
+ * <p>Implementations are immutable and thread-safe, and are equal if they produce the same points.
  */
 public interface PointRule {
 
-    /** All that decides where a point lies, in a fixed form: what fingerprints cover. */
+    /** Returns a stable description of everything that affects point positions, for use in fingerprints. */
     String canonical();
 
     /**
-     * A maker of the points of one topology. O(nodes).
+     * Returns a point generator for a topology. O(nodes).
      *
-     * @throws IllegalArgumentException if this rule cannot give these nodes points
+     * @throws IllegalArgumentException if this rule cannot generate points for its nodes
      */
     Maker maker(Topology topology);
 
-    /** Makes the points of the active nodes of one topology. Not thread-safe. */
+    /** Generates the points of one topology's active nodes. Not thread-safe. */
     interface Maker {
 
         /**
-         * How many points an active node has.
+         * Returns the number of points of an active node.
          *
-         * @throws IllegalArgumentException if this rule cannot give the node points
+         * @throws IllegalArgumentException if this rule cannot generate points for the node
          */
         long count(Node node);
 
-        /** Gives all points of an active node to {@code into}. Their number is what {@link #count} gave. */
-        void make(Node node, int count, Consumer<Position> into);
+        /** Passes all points of an active node to the consumer. {@code count} must be the result of {@link #count}. */
+        void make(Node node, int count, Consumer<Position> consumer);
 
-        /** The name of one of the node's points, from 0, for people. */
+        /** Returns a display name for the node's point with the given zero-based index. */
         String name(Node node, int index);
     }
 }

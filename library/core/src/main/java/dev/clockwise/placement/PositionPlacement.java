@@ -11,25 +11,26 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import org.jspecify.annotations.Nullable;
 
-/** A placement in which the key's position decides: hash the key, look up the position's owner. */
+/** The standard {@link Placement} implementation: it hashes a key to a position and looks up that position's owner. */
 final class PositionPlacement implements Placement {
 
     private final Topology topology;
     private final PositionHash keyHash;
     private final Ownership ownership;
     private final Footprint footprint;
-    private final Walk walk;
-    private final @Nullable KeptLists lists;
+    private final LookupTracer tracer;
+    private final @Nullable PrecomputedLists lists;
 
-    /** The ownership once more, where it has cells. */
+    /** The ownership cast to {@link Partition}, or null if it is not one. */
     private final @Nullable Partition partition;
 
     private final boolean narrow;
-    /** The size of a narrow space; 0 stands for 2^64. */
+    /** The size of the space, or 0 if it is 2^64 or more. */
     private final long modulus;
 
-    PositionPlacement(Topology topology, PositionHash keyHash, Ownership ownership, Footprint footprint, Walk walk) {
-        this(topology, keyHash, ownership, footprint, walk, null);
+    PositionPlacement(
+            Topology topology, PositionHash keyHash, Ownership ownership, Footprint footprint, LookupTracer tracer) {
+        this(topology, keyHash, ownership, footprint, tracer, null);
     }
 
     private PositionPlacement(
@@ -37,13 +38,13 @@ final class PositionPlacement implements Placement {
             PositionHash keyHash,
             Ownership ownership,
             Footprint footprint,
-            Walk walk,
-            @Nullable KeptLists lists) {
+            LookupTracer tracer,
+            @Nullable PrecomputedLists lists) {
         this.topology = topology;
         this.keyHash = keyHash;
         this.ownership = ownership;
         this.footprint = footprint;
-        this.walk = walk;
+        this.tracer = tracer;
         this.lists = lists;
         this.partition = ownership instanceof Partition cells ? cells : null;
         Space space = keyHash.space();
@@ -85,12 +86,12 @@ final class PositionPlacement implements Placement {
 
     @Override
     public Node ownerAt(Position position) {
-        return ownership.ownerAt(inSpace(position));
+        return ownership.ownerAt(wrapIntoSpace(position));
     }
 
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
-        if (partition != null && lists != null && lists.keeps(copies)) {
+        if (partition != null && lists != null && lists.covers(copies)) {
             return lists.list(cellOf(partition, bytes, offset, length), copies);
         }
         return narrow
@@ -100,18 +101,18 @@ final class PositionPlacement implements Placement {
 
     @Override
     public PreferenceList ownersAt(Position position, int copies) {
-        if (partition != null && lists != null && lists.keeps(copies)) {
-            return lists.list(partition.cellAt(inSpace(position)), copies);
+        if (partition != null && lists != null && lists.covers(copies)) {
+            return lists.list(partition.cellAt(wrapIntoSpace(position)), copies);
         }
-        return ownership.ownersAt(inSpace(position), copies);
+        return ownership.ownersAt(wrapIntoSpace(position), copies);
     }
 
     @Override
-    public int owners(byte[] bytes, int offset, int length, Node[] into) {
+    public int owners(byte[] bytes, int offset, int length, Node[] result) {
         if (partition == null) {
-            return Placement.super.owners(bytes, offset, length, into);
+            return Placement.super.owners(bytes, offset, length, result);
         }
-        return listOf(partition, cellOf(partition, bytes, offset, length), into);
+        return writeList(partition, cellOf(partition, bytes, offset, length), result);
     }
 
     private int cellOf(Partition cells, byte[] bytes, int offset, int length) {
@@ -121,16 +122,18 @@ final class PositionPlacement implements Placement {
     }
 
     @Override
-    public int ownersAt(long position, Node[] into) {
+    public int ownersAt(long position, Node[] result) {
         if (partition == null) {
-            return Placement.super.ownersAt(position, into);
+            return Placement.super.ownersAt(position, result);
         }
-        return listOf(
-                partition, partition.cellAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus)), into);
+        return writeList(
+                partition,
+                partition.cellAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus)),
+                result);
     }
 
-    private int listOf(Partition cells, int cell, Node[] into) {
-        return lists != null && lists.keeps(into.length) ? lists.read(cell, into) : cells.owners(cell, into);
+    private int writeList(Partition cells, int cell, Node[] result) {
+        return lists != null && lists.covers(result.length) ? lists.read(cell, result) : cells.owners(cell, result);
     }
 
     @Override
@@ -138,7 +141,7 @@ final class PositionPlacement implements Placement {
         return partition == null
                 ? Placement.super.withLists(copies)
                 : new PositionPlacement(
-                        topology, keyHash, ownership, footprint, walk, new KeptLists(partition, copies));
+                        topology, keyHash, ownership, footprint, tracer, new PrecomputedLists(partition, copies));
     }
 
     @Override
@@ -154,16 +157,16 @@ final class PositionPlacement implements Placement {
 
     @Override
     public Explanation explainAt(Position position, int copies) {
-        return explain(null, null, inSpace(position), copies);
+        return explain(null, null, wrapIntoSpace(position), copies);
     }
 
     private Explanation explain(byte @Nullable [] key, byte @Nullable [] digest, Position position, int copies) {
         PreferenceList list = ownersAt(position, copies);
         return new Explanation(
-                topology, keyHash, key, digest, position, walk.words(), walk.steps(position, list), list);
+                topology, keyHash, key, digest, position, tracer.description(), tracer.steps(position, list), list);
     }
 
-    private Position inSpace(Position position) {
+    private Position wrapIntoSpace(Position position) {
         Space space = keyHash.space();
         return space.contains(position) ? position : space.wrap(position.toBigInteger());
     }

@@ -4,7 +4,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import org.jspecify.annotations.Nullable;
 
-/** An array of positions. It has upper words only in a space above 2^64. */
+/** A compact array of positions. The upper 64 bits are stored only if the space is larger than 2^64. */
 final class Positions {
 
     private final long @Nullable [] high;
@@ -30,11 +30,14 @@ final class Positions {
         }
     }
 
-    boolean areEqual(int one, int other) {
-        return low[one] == low[other] && (high == null || high[one] == high[other]);
+    boolean areEqual(int first, int second) {
+        return low[first] == low[second] && (high == null || high[first] == high[second]);
     }
 
-    /** The words that count most: in a narrow space, the positions themselves. Not a copy. */
+    /**
+     * Returns the backing array of most significant words. In a space of at most 2^64, these are the positions
+     * themselves.
+     */
     long[] leadingWords() {
         return high == null ? low : high;
     }

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ownership by the ranking of another system: shares are what its weights give by chance. Lookup costs what the ranking
- * does. Where the {@linkplain KeyedRule whole key} decides, positions have no owners, and asking for one throws {@link
- * UnsupportedOperationException}. Immutable and thread-safe.
+ * Ownership determined by a {@link Ranking}. Expected shares are proportional to the ranking's weights, and each lookup
+ * runs the ranking. Under a {@link KeyedRule}, lookups need the whole key, so position-based methods throw
+ * {@link UnsupportedOperationException}. Immutable and thread-safe.
  */
 public final class RankedOwnership implements ExpectedOwnership {
 
@@ -24,21 +24,21 @@ public final class RankedOwnership implements ExpectedOwnership {
     private final ActiveNodes members;
     private final Ranking ranking;
     private final Ranking.@Nullable Ranker ranker;
-    /** The number, in the order of ids, of each node in the order of the list. */
-    private final int[] numbers;
+    /** Maps a node's index in list order to its index in id order. */
+    private final int[] nodeIndexes;
 
     private final BigInteger[] weights;
     private final List<Node> listed;
-    private final boolean keyed;
+    private final boolean needsWholeKey;
 
-    RankedOwnership(Space space, ActiveNodes members, List<Node> listed, Ranking ranking, boolean keyed) {
+    RankedOwnership(Space space, ActiveNodes members, List<Node> listed, Ranking ranking, boolean needsWholeKey) {
         this.space = space;
-        this.keyed = keyed;
+        this.needsWholeKey = needsWholeKey;
         this.members = members;
         this.ranking = ranking;
         this.listed = listed;
         this.ranker = listed.size() < 2 ? null : ranking.ranker(listed);
-        numbers = members.numbers(listed);
+        nodeIndexes = members.indexesOf(listed);
         weights = members.active().stream()
                 .map(node -> ranking.weight(node)
                         .movePointRight(Node.MAX_WEIGHT_DECIMALS)
@@ -46,70 +46,69 @@ public final class RankedOwnership implements ExpectedOwnership {
                 .toArray(BigInteger[]::new);
     }
 
-    /** The ranking. */
+    /** Returns the ranking. */
     public Ranking ranking() {
         return ranking;
     }
 
-    /** What is expected of a change. */
+    /** Returns how the ranking responds to topology changes. */
     public Ranking.Kind kind() {
         return ranking.kind();
     }
 
-    /** The nodes in the order of the list. */
+    /** Returns the active nodes in {@linkplain Listing list order}. */
     public List<Node> listed() {
         return listed;
     }
 
-    /** The weight of a node, in units of 10^-9. */
+    /** Returns the weight of the node at an index of {@link #nodes()}, in units of 10^-9. */
     public BigInteger weight(int node) {
         return weights[node];
     }
 
-    /** The numbers of the nodes for a key, in the order of ids, best first; none where no node is active. */
+    /** Returns indexes into {@link #nodes()}, best first for the key. Empty if no node is active. */
     private int[] rank(long position, byte[] key, int offset, int length, int count) {
         if (ranker == null) {
-            return numbers;
+            return nodeIndexes;
         }
         int[] ranked = ranker.rank(position, key, offset, length, count);
         for (int i = 0; i < ranked.length; i++) {
-            ranked[i] = numbers[ranked[i]];
+            ranked[i] = nodeIndexes[ranked[i]];
         }
         return ranked;
     }
 
-    PreferenceList list(long position, byte[] key, int offset, int length, int copies) {
+    PreferenceList preferenceList(long position, byte[] key, int offset, int length, int copies) {
         int count = members.count();
         if (ranker instanceof NodeOrder order) {
-            NodeOrder byIds = (first, step) -> numbers[order.numberAt(first, step)];
-            return members.list(byIds, ranker.first(position), count, copies);
+            NodeOrder byIds = (first, step) -> nodeIndexes[order.numberAt(first, step)];
+            return members.preferenceList(byIds, ranker.first(position), count, copies);
         }
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
-        return members.list((cell, step) -> ranked[step], 0, ranked.length, copies);
+        return members.preferenceList((cell, step) -> ranked[step], 0, ranked.length, copies);
     }
 
-    /** The ranking, for an explanation. */
-    Stream<Walk.Place> places(long position, byte[] key) {
+    /** Returns the ranked nodes as candidates for an explanation. */
+    Stream<LookupTracer.Candidate> candidates(long position, byte[] key) {
         int[] ranked = rank(position, key, 0, key.length, members.count());
         return IntStream.range(0, ranked.length)
-                .mapToObj(i -> new Walk.Place(members.node(ranked[i]), "rank " + (i + 1)));
+                .mapToObj(i -> new LookupTracer.Candidate(members.node(ranked[i]), "rank " + (i + 1)));
     }
 
-    /** The owner of the key that is a range of bytes, where the whole key decides. */
+    /** Returns the owner of a key under a {@link KeyedRule}. */
     Node owner(byte[] key, int offset, int length) {
         return members.node(members.count() == 0 ? 0 : rank(0, key, offset, length, 1)[0]);
     }
 
     private void requirePositions() {
-        if (keyed) {
-            throw noPositions();
+        if (needsWholeKey) {
+            throw positionsUnsupported();
         }
     }
 
-    /** What asking for a position is refused with where the whole key decides. */
-    UnsupportedOperationException noPositions() {
-        return new UnsupportedOperationException("in a placement by " + ranking.canonical()
-                + " the whole key decides, and a position has no owner: ask with the key");
+    UnsupportedOperationException positionsUnsupported() {
+        return new UnsupportedOperationException("a placement with " + ranking.canonical()
+                + " hashes the whole key for each node and does not support positions: look up the key instead");
     }
 
     @Override
@@ -131,12 +130,12 @@ public final class RankedOwnership implements ExpectedOwnership {
     @Override
     public Node ownerAt(long position) {
         requirePositions();
-        return members.node(ranker == null ? 0 : numbers[ranker.first(position)]);
+        return members.node(ranker == null ? 0 : nodeIndexes[ranker.first(position)]);
     }
 
     @Override
     public PreferenceList ownersAt(long position, int copies) {
         requirePositions();
-        return list(position, NO_KEY, 0, 0, copies);
+        return preferenceList(position, NO_KEY, 0, 0, copies);
     }
 }

@@ -9,9 +9,10 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
 /**
- * Nodes ranked for each position as another system does it: its rendezvous or its numbering.
+ * A rule that ranks the nodes for each position with a {@link Ranking}, such as another system's variant of rendezvous
+ * or jump hashing.
  *
- * @param keyHash how a key becomes a position, in a space of at most 2^64
+ * @param keyHash maps keys to positions in a space of at most 2^64
  * @param ranking the ranking
  */
 public record RankedRule(PositionHash keyHash, Ranking ranking) implements PlacementRule {
@@ -39,19 +40,19 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
     public Footprint footprint(Topology topology) {
         List<Node> listed = Listing.active(topology);
         listed.forEach(ranking::weight);
-        Ranking.Ranker unused = ranking.ranker(listed); // refuses what cannot be ranked
-        long active = ActiveNodes.activeIn(topology);
+        Ranking.Ranker unused = ranking.ranker(listed); // throws if the nodes cannot be ranked
+        long active = ActiveNodes.countIn(topology);
         return new Footprint(active, Footprint.array(active, Integer.BYTES));
     }
 
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
-        RankedOwnership expected =
+        RankedOwnership ownership =
                 new RankedOwnership(keyHash.space(), members, Listing.active(topology), ranking, false);
-        Walk walk =
-                new Walk("the node that ranks first for it", position -> expected.places(position.low(), new byte[0]));
-        return new PositionPlacement(topology, keyHash, expected, footprint(topology), walk);
+        LookupTracer tracer = new LookupTracer(
+                "the node that ranks first for it", position -> ownership.candidates(position.low(), new byte[0]));
+        return new PositionPlacement(topology, keyHash, ownership, footprint(topology), tracer);
     }
 
     @Override

@@ -5,57 +5,61 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * How another system ranks the nodes for a position, or for a whole key, without points or a table.
+ * An algorithm that orders the nodes for a position or key without using a ring or table.
  *
  * <p>Implementations are immutable and thread-safe.
  */
 public interface Ranking {
 
-    /** What is expected of a change of nodes. */
+    /** How a ranking responds to topology changes. This selects the formula for expected movement. */
     enum Kind {
-        /** Each node draws for itself, by weight, so that a change moves only what the changed nodes gain or lose. */
+        /**
+         * Each node gets an independent weighted score, as in rendezvous hashing. Keys move only to or from changed
+         * nodes.
+         */
         DRAW,
         /**
-         * Nodes are numbered as they are listed, and a change at the end of the list moves only what the last one has.
+         * Nodes are numbered in list order, as in jump hashing. Movement is minimal only for changes at the end of the
+         * list.
          */
         NUMBERED
     }
 
-    /** All that decides a rank, in a fixed form: what fingerprints cover. */
+    /** Returns a stable description of everything that affects the ranking, for use in fingerprints. */
     String canonical();
 
-    /** What is expected of a change of nodes. */
+    /** Returns how this ranking responds to topology changes. */
     Kind kind();
 
     /**
-     * The weight by which a node takes part; its share is expected to be its part of their sum.
+     * Returns a node's effective weight, to which its expected share is proportional.
      *
-     * @throws IllegalArgumentException if this ranking cannot place the node
+     * @throws IllegalArgumentException if this ranking does not support the node
      */
     default BigDecimal weight(Node node) {
         return node.weight();
     }
 
     /**
-     * A ranker of these nodes.
+     * Creates a ranker for the given nodes.
      *
-     * @param listed the active nodes in the order of the list, two or more
-     * @throws IllegalArgumentException if this ranking cannot place these nodes
+     * @param listed at least two active nodes, in list order
+     * @throws IllegalArgumentException if this ranking does not support the nodes
      */
     Ranker ranker(List<Node> listed);
 
-    /** Ranks some nodes, numbered from 0 as they were given. Immutable and thread-safe. */
+    /** Ranks a fixed list of nodes, identified by their index in that list. Immutable and thread-safe. */
     interface Ranker {
 
         /**
-         * The numbers of the nodes for the key that is a range of bytes, best first.
+         * Returns node indexes for the key in the given byte range, best first.
          *
-         * @param position the key's position, or 0 where the {@linkplain KeyedRule whole key} decides
-         * @param count how many are wanted, at most as many as there are nodes
+         * @param position the key's position, or 0 under a {@link KeyedRule}
+         * @param count the number of indexes to return, at most the number of nodes
          */
         int[] rank(long position, byte[] key, int offset, int length, int count);
 
-        /** The number of the best node for a position. */
+        /** Returns the index of the best node for a position. */
         default int first(long position) {
             return rank(position, new byte[0], 0, 0, 1)[0];
         }

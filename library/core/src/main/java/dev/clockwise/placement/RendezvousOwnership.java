@@ -9,25 +9,26 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Ownership by weighted rendezvous: a position belongs to the node that ranks first for it, and its preference list is
- * the ranking, zones spread.
+ * Ownership by weighted rendezvous hashing. A position belongs to the highest-ranked node, and its preference list
+ * follows the ranking, spread across zones.
  *
- * <p>A node's share is its weight over the sum of weights. The cut of logarithms moves at most 2^-47 × the sum of
- * weights over the least weight: of two competing costs the lower wins falsely only where they lie within the cut of
- * each other, and the lead of the first of n exponential variables is below g with a probability of at most g × the sum
- * of their rates. Where all weights are alike no logarithm is taken and nothing is cut. Lookup O(nodes); 16 bytes a
- * node. Immutable and thread-safe.
+ * <p>A node's expected share is its weight divided by the total weight. Truncated logarithms misassign at most 2^-47 ×
+ * total weight / smallest weight of the keys: the wrong node wins only if two costs are within the truncation error,
+ * and the gap between the two smallest of n exponential variables is below g with probability at most g × the sum of
+ * their rates. If all weights are equal, no logarithms are needed and there is no error.
+ *
+ * <p>Lookups are O(nodes), and each node uses 16 bytes. Immutable and thread-safe.
  */
 public final class RendezvousOwnership implements ExpectedOwnership {
 
     private final Space space;
     private final ActiveNodes members;
-    private final Scores scores;
+    private final RendezvousScores scores;
 
     RendezvousOwnership(Space space, ActiveNodes members) {
         this.space = space;
         this.members = members;
-        this.scores = new Scores(members);
+        this.scores = new RendezvousScores(members);
     }
 
     @Override
@@ -52,7 +53,7 @@ public final class RendezvousOwnership implements ExpectedOwnership {
         return IntStream.range(0, members.count()).mapToObj(this::weight).reduce(BigInteger.ZERO, BigInteger::add);
     }
 
-    /** The weight of a node, in units of 10^-9. */
+    /** Returns the weight of the node at an index of {@link #nodes()}, in units of 10^-9. */
     public BigInteger weight(int node) {
         return BigInteger.valueOf(scores.weight(node));
     }
@@ -64,11 +65,11 @@ public final class RendezvousOwnership implements ExpectedOwnership {
 
     @Override
     public PreferenceList ownersAt(long position, int copies) {
-        return scores.list(position, copies);
+        return scores.preferenceList(position, copies);
     }
 
-    /** The list that begins with a given node, and goes on by rank. */
-    PreferenceList ownersAfter(int owner, long position, int copies) {
-        return scores.list(owner, position, copies);
+    /** Returns a preference list that starts with the given node and continues in rank order. */
+    PreferenceList ownersStartingWith(int owner, long position, int copies) {
+        return scores.preferenceList(owner, position, copies);
     }
 }

@@ -9,19 +9,21 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
 /**
- * Weighted rendezvous hashing: each node draws a number for the key's position, and the best draw for its weight wins.
+ * Weighted rendezvous (highest random weight) hashing. Each node gets a pseudorandom score for the key's position, and
+ * the best weighted score wins.
  *
- * <p>Even to within chance: each key falls to a node with a probability of its weight's part, independently of other
- * keys, so a node's share of the space is its weight's part but for the error of integer logarithms.
- * Moves the minimum for any change of nodes and weights. Costs a draw a node at each lookup, so it is
- * for few nodes; {@link SlotsRule} keeps the answers in a table. Specified in {@code docs/formats/slots-v1.md}. Thaler
- * and Ravishankar, IEEE/ACM ToN 1998, DOI 10.1109/90.663936. Immutable and thread-safe.
+ * <p>Each key independently goes to a node with probability proportional to its weight, apart from a tiny rounding
+ * error. Any change of nodes or weights moves the minimum number of keys. A lookup scores every node, so this rule
+ * suits small topologies; {@link SlotsRule} precomputes the results. Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position, in a space of at most 2^64; default XXH3-64
+ * <p>Specified in {@code docs/formats/slots-v1.md}. See Thaler and Ravishankar, IEEE/ACM ToN 1998, DOI
+ * 10.1109/90.663936.
+ *
+ * @param keyHash maps keys to positions in a space of at most 2^64; XXH3-64 by default
  */
 public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Rendezvous over the native key hash. */
+    /** Rendezvous hashing with the native key hash. */
     public static final RendezvousRule NATIVE = new RendezvousRule(PositionHash.NATIVE);
 
     /**
@@ -52,16 +54,18 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = ActiveNodes.activeIn(topology);
-        return new Footprint(active, Scores.bytes(active));
+        long active = ActiveNodes.countIn(topology);
+        return new Footprint(active, RendezvousScores.bytes(active));
     }
 
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
-        RendezvousOwnership expected = new RendezvousOwnership(keyHash.space(), members);
-        Walk walk = new Walk("the node of the best draw for it", position -> Walk.draws(members, position.low(), ""));
-        return new PositionPlacement(topology, keyHash, expected, footprint(topology), walk);
+        RendezvousOwnership ownership = new RendezvousOwnership(keyHash.space(), members);
+        LookupTracer tracer = new LookupTracer(
+                "the node with the best draw for it",
+                position -> LookupTracer.rendezvousCandidates(members, position.low(), ""));
+        return new PositionPlacement(topology, keyHash, ownership, footprint(topology), tracer);
     }
 
     @Override

@@ -7,29 +7,30 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Residues of which each active node owns one run, in the order of ids: the normal form of modulo. There is a cell per
- * active node.
+ * The partition used by modulo placement: each active node, in id order, owns one contiguous run of residues, which is
+ * its cell.
  *
- * <p>The preference list of a cell goes on in the order of ids. Lookup O(log nodes), 8 bytes a node. Immutable and thread-safe.
+ * <p>A preference list continues with the following nodes in id order. Lookups are O(log nodes), and each node uses 8
+ * bytes. Immutable and thread-safe.
  */
 final class ResidueRuns implements Residues {
 
     private final Space space;
     private final ActiveNodes members;
-    /** First residue of each cell, then the number of residues. */
-    private final long[] firsts;
+    /** The first residue of each cell, followed by the modulus. */
+    private final long[] firstResidues;
 
     private final long modulus;
 
-    ResidueRuns(Space space, ActiveNodes members, long[] firsts) {
+    ResidueRuns(Space space, ActiveNodes members, long[] firstResidues) {
         this.space = space;
         this.members = members;
-        this.firsts = firsts;
-        this.modulus = members.count() == 0 ? 1 : firsts[firsts.length - 1];
+        this.firstResidues = firstResidues;
+        this.modulus = members.count() == 0 ? 1 : firstResidues[firstResidues.length - 1];
     }
 
-    /** All positions, owned by the only active node, or by none. */
-    static ResidueRuns whole(Space space, ActiveNodes members) {
+    /** Creates the partition for a topology with at most one active node. */
+    static ResidueRuns singleOwner(Space space, ActiveNodes members) {
         return new ResidueRuns(space, members, members.count() == 0 ? new long[1] : new long[] {0, 1});
     }
 
@@ -40,7 +41,7 @@ final class ResidueRuns implements Residues {
 
     @Override
     public long first(int cell) {
-        return members.count() == 0 ? cell : firsts[cell];
+        return members.count() == 0 ? cell : firstResidues[cell];
     }
 
     @Override
@@ -59,7 +60,7 @@ final class ResidueRuns implements Residues {
         if (modulus == members.count()) {
             return (int) residue;
         }
-        int found = Arrays.binarySearch(firsts, residue);
+        int found = Arrays.binarySearch(firstResidues, residue);
         return found >= 0 ? Math.min(found, cells() - 1) : -found - 2;
     }
 
@@ -75,18 +76,18 @@ final class ResidueRuns implements Residues {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.list(this, cell, members.count(), copies);
+        return members.preferenceList(this, cell, members.count(), copies);
     }
 
     @Override
-    public int owners(int cell, Node[] into) {
-        return members.choose(this, cell, members.count(), into);
+    public int owners(int cell, Node[] result) {
+        return members.choose(this, cell, members.count(), result);
     }
 
     @Override
     public int numberAt(int cell, int step) {
-        int number = cell + step;
-        return number < members.count() ? number : number - members.count();
+        int index = cell + step;
+        return index < members.count() ? index : index - members.count();
     }
 
     @Override

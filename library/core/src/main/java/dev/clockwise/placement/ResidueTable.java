@@ -8,25 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Residues each with an owner of its own, over two nodes or more: the normal form of maglev. There is a cell per
- * residue.
+ * The partition used by Maglev: a table with one owner per residue, for at least two nodes.
  *
- * <p>The preference list of a residue is its owner, then the other nodes as they come along the table from there, then
- * those that own no residue, in the order of ids; zones spread. Lookup O(1); a list takes as many steps as it is far to
- * the last of its nodes, which is O(table) where one of them owns few residues or none. 2 bytes a residue, 3 where
- * there are more than 65,536 nodes. Immutable and thread-safe.
+ * <p>A preference list starts with the residue's owner, continues along the table, and ends with any nodes that own no
+ * residue, in id order; it is spread across zones. Owner lookups are O(1). Building a list can take O(table) steps if
+ * it needs a node with few or no residues. Each residue uses 2 bytes, or 3 with more than 65,536 nodes. Immutable and
+ * thread-safe.
  */
 final class ResidueTable implements Residues {
 
-    /** The most nodes that the low halves of their numbers distinguish. */
-    private static final int MAX_LOW = 1 << Character.SIZE;
+    private static final int MAX_16_BIT_NODES = 1 << Character.SIZE;
 
     private final Space space;
     private final ActiveNodes members;
     private final int modulus;
-    /** The lower 16 bits of the number of each residue's owner. */
+    /** The lower 16 bits of each owner's node index. */
     private final char[] low;
-    /** The bits above them, where there are any. */
+    /** The remaining bits of each index, or null if 16 bits suffice. */
     private final byte @Nullable [] high;
 
     ResidueTable(Space space, ActiveNodes members, int[] owners) {
@@ -34,7 +32,7 @@ final class ResidueTable implements Residues {
         this.members = members;
         this.modulus = owners.length;
         this.low = new char[modulus];
-        this.high = members.count() > MAX_LOW ? new byte[modulus] : null;
+        this.high = members.count() > MAX_16_BIT_NODES ? new byte[modulus] : null;
         for (int residue = 0; residue < modulus; residue++) {
             low[residue] = (char) owners[residue];
             if (high != null) {
@@ -43,10 +41,9 @@ final class ResidueTable implements Residues {
         }
     }
 
-    /** The bytes of a table of so many residues over so many nodes. */
     static Footprint footprint(long residues, long nodes) {
-        long upper = nodes > MAX_LOW ? Footprint.array(residues, Byte.BYTES) : 0;
-        return new Footprint(residues, Footprint.array(residues, Character.BYTES) + upper);
+        long highBytes = nodes > MAX_16_BIT_NODES ? Footprint.array(residues, Byte.BYTES) : 0;
+        return new Footprint(residues, Footprint.array(residues, Character.BYTES) + highBytes);
     }
 
     @Override
@@ -86,22 +83,22 @@ final class ResidueTable implements Residues {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.list(this, cell, modulus + members.count(), copies);
+        return members.preferenceList(this, cell, modulus + members.count(), copies);
     }
 
     @Override
-    public int owners(int cell, Node[] into) {
-        return members.choose(this, cell, modulus + members.count(), into);
+    public int owners(int cell, Node[] result) {
+        return members.choose(this, cell, modulus + members.count(), result);
     }
 
-    /** Once along the table from the cell, then every node in the order of ids. */
+    /** Visits the whole table once, starting at the cell, and then every node in id order. */
     @Override
     public int numberAt(int cell, int step) {
         if (step >= modulus) {
             return step - modulus;
         }
-        int at = cell + step;
-        return ownerNumber(at < modulus ? at : at - modulus);
+        int index = cell + step;
+        return ownerNumber(index < modulus ? index : index - modulus);
     }
 
     @Override

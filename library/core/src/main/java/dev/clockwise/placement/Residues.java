@@ -6,18 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A partition whose cells are runs of residues: cell {@code c} holds the positions that leave a remainder from {@code
- * first(c)} to {@code first(c + 1) - 1} when divided by the modulus; the first cell starts at residue 0 and the last
- * ends with the modulus.
+ * A partition whose cells are runs of residues. Cell {@code c} contains the positions whose remainder modulo
+ * {@link #modulus()} is from {@code first(c)} to {@code first(c + 1) - 1}. Together the cells cover all residues.
  *
  * <p>Immutable and thread-safe.
  */
 public sealed interface Residues extends Partition, NodeOrder permits ResidueRuns, ResidueTable {
 
-    /** How many residues there are, at least one. */
+    /** Returns the modulus, at least 1. */
     long modulus();
 
-    /** The first residue of a cell; of the cell after the last, the number of residues. */
+    /** Returns the first residue of a cell, or the modulus if {@code cell} equals {@link #cells()}. */
     long first(int cell);
 
     @Override
@@ -25,7 +24,7 @@ public sealed interface Residues extends Partition, NodeOrder permits ResidueRun
         return cellAt(position.remainder(modulus()));
     }
 
-    /** How many positions below {@code end} each owner has, by its {@linkplain #ownerNumber number}. O(cells). */
+    /** Counts each owner's positions below {@code end}, indexed by {@link #ownerNumber}. O(cells). */
     default List<BigInteger> countsBelow(BigInteger end) {
         BigInteger[] rounds = end.divideAndRemainder(BigInteger.valueOf(modulus()));
         long rest = rounds[1].longValueExact();

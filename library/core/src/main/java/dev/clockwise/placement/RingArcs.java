@@ -9,11 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring, compiled: the sorted starts of its cells, with their owners.
+ * A ring compiled for lookup: the sorted start positions of its cells, with their owners.
  *
- * <p>The arc that wraps makes two cells, the last and the first. A walk meets the cells in the order of the ring. After
- * each cell it meets the points that lost the tie there. Up to 2^64 positions, an index finds owners in O(1), with at
- * most 35 bytes a point. A larger space is searched in O(log points). Immutable and thread-safe.
+ * <p>The arc that wraps around is split into the last and the first cell. Preference lists are built by walking the
+ * cells in ring order. After each cell, the walk visits its <em>losers</em>: points that own nothing because another
+ * point has the same position.
+ *
+ * <p>In a space of at most 2^64, an index finds owners in O(1) and each point uses at most 35 bytes. Larger spaces use
+ * binary search. Immutable and thread-safe.
  */
 public final class RingArcs implements Arcs, NodeOrder {
 
@@ -21,46 +24,54 @@ public final class RingArcs implements Arcs, NodeOrder {
     private final ActiveNodes members;
 
     /**
-     * The entries: first the cells, then the losers in the order of the walk. A loser has no start. In its place stands
-     * the step at which a walk around the whole ring meets it.
+     * One entry per cell, followed by one per loser in walk order. A loser has no start position, so its entry stores
+     * its step number in a full walk instead.
      */
     private final Positions starts;
 
     private final int[] owners;
-    private final int cells;
-    private final int losers;
+    private final int cellCount;
+    private final int loserCount;
 
-    /** Whether the walk goes from the last cell down, not from the first up. */
-    private final boolean down;
+    /** Whether the walk goes from higher to lower positions. */
+    private final boolean descending;
 
     private final @Nullable ArcIndex index;
 
-    RingArcs(Space space, ActiveNodes members, Positions starts, int[] owners, int cells, int losers, boolean down) {
+    RingArcs(
+            Space space,
+            ActiveNodes members,
+            Positions starts,
+            int[] owners,
+            int cellCount,
+            int loserCount,
+            boolean descending) {
         this.space = space;
         this.members = members;
         this.starts = starts;
         this.owners = owners;
-        this.cells = cells;
-        this.losers = losers;
-        this.down = down;
-        index = space.isNarrow() ? new ArcIndex(space, cells, starts.leadingWords(), owners, members.count()) : null;
+        this.cellCount = cellCount;
+        this.loserCount = loserCount;
+        this.descending = descending;
+        index = space.isNarrow()
+                ? new ArcIndex(space, cellCount, starts.leadingWords(), owners, members.count())
+                : null;
     }
 
-    /** The whole space, owned by the only active node, or by none. */
-    static RingArcs whole(Space space, ActiveNodes members) {
+    /** Creates the ring for a topology with at most one active node. */
+    static RingArcs singleOwner(Space space, ActiveNodes members) {
         return new RingArcs(space, members, new Positions(space, 1), new int[1], 1, 0, false);
     }
 
-    /** The bytes that the arcs of so many points of so many nodes hold. */
     static Footprint footprint(Space space, long points, long nodes) {
-        long words = Footprint.array(points + 1, Long.BYTES);
-        long entries = words + Footprint.array(points + 1, Integer.BYTES);
-        return new Footprint(points, entries + (space.isNarrow() ? ArcIndex.bytes(points, nodes) : words));
+        long positionBytes = Footprint.array(points + 1, Long.BYTES);
+        long entries = positionBytes + Footprint.array(points + 1, Integer.BYTES);
+        return new Footprint(points, entries + (space.isNarrow() ? ArcIndex.bytes(points, nodes) : positionBytes));
     }
 
-    /** The bytes that a point takes in a large ring, rounded up. */
-    static int bytesOfPoint(Space space) {
-        return Long.BYTES + Integer.BYTES + (space.isNarrow() ? ArcIndex.BYTES_OF_POINT : Long.BYTES);
+    /** Returns the memory used per point in a large ring, rounded up. */
+    static int bytesPerPoint(Space space) {
+        return Long.BYTES + Integer.BYTES + (space.isNarrow() ? ArcIndex.BYTES_PER_POINT : Long.BYTES);
     }
 
     @Override
@@ -79,7 +90,7 @@ public final class RingArcs implements Arcs, NodeOrder {
             return index.cellAt(position.low());
         }
         int from = 0;
-        int to = cells;
+        int to = cellCount;
         while (to - from > 1) {
             int middle = (from + to) >>> 1;
             if (start(middle).compareTo(position) <= 0) {
@@ -103,7 +114,7 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public int cells() {
-        return cells;
+        return cellCount;
     }
 
     @Override
@@ -123,50 +134,55 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.list(this, cell, cells + losers + members.count(), copies);
+        return members.preferenceList(this, cell, cellCount + loserCount + members.count(), copies);
     }
 
     @Override
-    public int owners(int cell, Node[] into) {
-        return members.choose(this, cell, cells + losers + members.count(), into);
+    public int owners(int cell, Node[] result) {
+        return members.choose(this, cell, cellCount + loserCount + members.count(), result);
     }
 
-    /** How many points own nothing, because another point at the same position wins the tie. */
+    /** Returns the number of points that own nothing because they lost a tie for their position. */
     public int losers() {
-        return losers;
+        return loserCount;
     }
 
-    /** The node of a point that lost a tie; these points are numbered from 0, in the order of the ring. */
+    /** Returns the node of a point that lost a tie. Such points are numbered from 0 in ring order. */
     public Node loser(int number) {
-        return owner(cells + number);
+        return owner(cellCount + number);
     }
 
-    /** Once around the ring, then every node in the order of ids, because a node may have no point. */
+    /** Visits the whole ring once and then every node in id order, because a node may have no points. */
     @Override
     public int numberAt(int cell, int step) {
-        return step < cells + losers ? owners[entryAt(cell, step)] : step - cells - losers;
+        return step < cellCount + loserCount ? owners[entryAt(cell, step)] : step - cellCount - loserCount;
     }
 
-    /** The entry that the walk from a cell meets at a step. */
+    /** Returns the entry visited at a step of the walk that starts at {@code cell}. */
     int entryAt(int cell, int step) {
-        int place = mirroredIfDown(cell);
-        int at = place + losersBelow(place + 1, true) + step;
-        at -= at < cells + losers ? 0 : cells + losers;
-        int before = losersBelow(at, false);
-        return before < losers && starts.low(cells + before) == at ? cells + before : mirroredIfDown(at - before);
+        int walkCell = mirrorIfDescending(cell);
+        int walkIndex = walkCell + losersBelow(walkCell + 1, true) + step;
+        walkIndex -= walkIndex < cellCount + loserCount ? 0 : cellCount + loserCount;
+        int losersBefore = losersBelow(walkIndex, false);
+        return losersBefore < loserCount && starts.low(cellCount + losersBefore) == walkIndex
+                ? cellCount + losersBefore
+                : mirrorIfDescending(walkIndex - losersBefore);
     }
 
-    private int mirroredIfDown(int cell) {
-        return down ? cells - 1 - cell : cell;
+    private int mirrorIfDescending(int cell) {
+        return descending ? cellCount - 1 - cell : cell;
     }
 
-    /** How many losers have fewer than {@code bound} entries before them in the walk, or fewer cells. */
+    /**
+     * Counts the losers that are preceded in the walk by fewer than {@code bound} entries, or cells if
+     * {@code countCellsOnly} is set.
+     */
     private int losersBelow(int bound, boolean countCellsOnly) {
         int from = 0;
-        int to = losers;
+        int to = loserCount;
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (starts.low(cells + middle) - (countCellsOnly ? middle : 0) < bound) {
+            if (starts.low(cellCount + middle) - (countCellsOnly ? middle : 0) < bound) {
                 from = middle + 1;
             } else {
                 to = middle;

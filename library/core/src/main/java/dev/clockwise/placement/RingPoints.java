@@ -9,53 +9,53 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The points of a ring, sorted by position. A point is known by its rank in that order. Points at one position form a
- * tie, and the winner comes first.
+ * The points of a ring, sorted by position. A point is identified by its rank in that order. Points at the same
+ * position form a tie, in which the winner comes first.
  */
 final class RingPoints {
 
     private static final int DIGIT_BITS = 11;
-    private static final int DIGITS = 1 << DIGIT_BITS;
+    private static final int RADIX = 1 << DIGIT_BITS;
 
-    /** So many upper bits distinguish nearly all hashes of a ring. */
+    /** The number of high bits to radix-sort, which is enough to separate nearly all points. */
     private static final int SORTED_BITS = 2 * DIGIT_BITS;
 
     private final ActiveNodes members;
     private final PointRule.Maker maker;
 
-    /** Positions and owners in the order in which the points were made: node after node. */
+    /** Positions, and owners below, in generation order: grouped by node. */
     private final Positions positions;
 
     private final int[] owners;
 
-    /** Where the points of each node begin in these arrays. */
-    private final int[] firsts;
+    /** The index of each node's first point in {@code positions}. */
+    private final int[] nodeOffsets;
 
-    /** Where the point of each rank is in these arrays. */
+    /** Maps a rank to an index in {@code positions}. */
     private final int[] order;
 
-    private int made;
+    private int generated;
 
-    /** Makes and sorts the points. O(points) where they lie as hashes do. */
+    /** Generates and sorts the points, in linear time if they are uniformly distributed. */
     RingPoints(RingRule rule, Topology topology, ActiveNodes members) {
         this.members = members;
         maker = rule.pointRule().maker(topology);
         int count = rule.countPoints(maker, members.active());
         positions = new Positions(rule.keyHash().space(), count);
         owners = new int[count];
-        firsts = new int[members.count()];
-        for (int number : members.numbers(inOrderOfTies(rule.tie(), topology))) {
-            Node node = members.node(number);
-            firsts[number] = made;
-            maker.make(node, (int) maker.count(node), position -> positions.set(made++, position));
-            Arrays.fill(owners, firsts[number], made, number);
+        nodeOffsets = new int[members.count()];
+        for (int nodeIndex : members.indexesOf(inTieBreakOrder(rule.tie(), topology))) {
+            Node node = members.node(nodeIndex);
+            nodeOffsets[nodeIndex] = generated;
+            maker.make(node, (int) maker.count(node), position -> positions.set(generated++, position));
+            Arrays.fill(owners, nodeOffsets[nodeIndex], generated, nodeIndex);
         }
         order = new int[count];
         sort(rule.tie());
     }
 
-    private List<Node> inOrderOfTies(Tie tie, Topology topology) {
-        List<Node> nodes = new ArrayList<>(tie.isListed() ? Listing.active(topology) : members.active());
+    private List<Node> inTieBreakOrder(Tie tie, Topology topology) {
+        List<Node> nodes = new ArrayList<>(tie.usesListOrder() ? Listing.active(topology) : members.active());
         if (tie == Tie.BY_POSITION) {
             nodes.sort(Comparator.comparing(node -> maker.name(node, 0)));
         }
@@ -70,22 +70,22 @@ final class RingPoints {
         return positions.get(order[rank]);
     }
 
-    /** The number of the node that has a point. */
+    /** Returns the index of the node that a point belongs to. */
     int owner(int rank) {
         return owners[order[rank]];
     }
 
-    /** The name of a point, for people. */
+    /** Returns the display name of a point. */
     String name(int rank) {
         return maker.name(members.node(owner(rank)), index(rank));
     }
 
-    /** The number of a point among those of its node. */
+    /** Returns the index of a point among its node's points. */
     int index(int rank) {
-        return order[rank] - firsts[owner(rank)];
+        return order[rank] - nodeOffsets[owner(rank)];
     }
 
-    /** The rank after the last point at the position of this one. */
+    /** Returns the rank just past the last point with the same position. */
     int endOfTie(int rank) {
         int end = rank + 1;
         while (end < order.length && positions.areEqual(order[end], order[rank])) {
@@ -94,7 +94,7 @@ final class RingPoints {
         return end;
     }
 
-    /** The rank of the point that wins at the position of this one. */
+    /** Returns the rank of the winning point at the same position. */
     int winner(int rank) {
         int first = rank;
         while (first > 0 && positions.areEqual(order[first - 1], order[rank])) {
@@ -103,21 +103,21 @@ final class RingPoints {
         return first;
     }
 
-    /** A radix sort by the upper bits. Then the few points that share these bits are compared. */
+    /** Radix-sorts by the high bits, then comparison-sorts the few points that share them. */
     private void sort(Tie tie) {
         long[] words = positions.leadingWords();
-        long used = 0;
+        long usedBits = 0;
         for (long word : words) {
-            used |= word;
+            usedBits |= word;
         }
-        int zeros = Long.numberOfLeadingZeros(used);
+        int zeros = Long.numberOfLeadingZeros(usedBits);
         long[] keys = new long[words.length];
         for (int i = 0; i < keys.length; i++) {
             keys[i] = (words[i] << zeros >>> (Long.SIZE - SORTED_BITS) << Integer.SIZE) | i;
         }
-        long[] spare = new long[keys.length];
-        sortByDigit(keys, spare, Integer.SIZE);
-        sortByDigit(spare, keys, Integer.SIZE + DIGIT_BITS);
+        long[] scratch = new long[keys.length];
+        sortByDigit(keys, scratch, Integer.SIZE);
+        sortByDigit(scratch, keys, Integer.SIZE + DIGIT_BITS);
         Arrays.setAll(order, rank -> (int) keys[rank]);
         int from = 0;
         for (int to = 1; to <= keys.length; to++) {
@@ -130,16 +130,16 @@ final class RingPoints {
         }
     }
 
-    private static void sortByDigit(long[] keys, long[] into, int shift) {
-        int[] places = new int[DIGITS + 1];
+    private static void sortByDigit(long[] keys, long[] output, int shift) {
+        int[] offsets = new int[RADIX + 1];
         for (long key : keys) {
-            places[((int) (key >>> shift) & (DIGITS - 1)) + 1]++;
+            offsets[((int) (key >>> shift) & (RADIX - 1)) + 1]++;
         }
-        for (int digit = 0; digit < DIGITS; digit++) {
-            places[digit + 1] += places[digit];
+        for (int digit = 0; digit < RADIX; digit++) {
+            offsets[digit + 1] += offsets[digit];
         }
         for (long key : keys) {
-            into[places[(int) (key >>> shift) & (DIGITS - 1)]++] = key;
+            output[offsets[(int) (key >>> shift) & (RADIX - 1)]++] = key;
         }
     }
 
@@ -153,7 +153,7 @@ final class RingPoints {
         for (int first = from, end; first < to; first = end) {
             end = endOfTie(first);
             for (int rank = first; rank < end; rank++) {
-                order[rank] = sorted[first - from + tie.numberInTie(position(first), end - first, rank - first)];
+                order[rank] = sorted[first - from + tie.indexAtRank(position(first), end - first, rank - first)];
             }
         }
     }

@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring as data: how points (virtual nodes) are labelled, hashed and cut, how many a node has, and which point owns a position.
+ * Describes a hash ring: how its points (virtual nodes) are labeled and hashed, how many each node has, and which point
+ * owns a position.
  *
- * <p>{@link #NATIVE} is the native ring, version 1. Any other ring is described by changing parts of it:
+ * <p>{@link #NATIVE} is Clockwise's own ring, version 1. Describe any other ring by overriding its settings:
  *
  * <pre>{@code
  * RingRule homeGrown = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
@@ -27,200 +28,209 @@ import org.jspecify.annotations.Nullable;
  *         .withBoundary(Boundary.STRICTLY_AFTER);
  * }</pre>
  *
- * <p>By default a node of weight w has {@code points * w} points, rounded half up. An active node has at least one.
- * A part that is out of range is refused with {@link IllegalArgumentException}. Immutable and thread-safe.
+ * <p>By default a node of weight w has {@code points * w} points, rounded half up, and every active node has at least
+ * one. Out-of-range settings throw {@link IllegalArgumentException}. Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position; its space and its sign are those of the whole ring
- * @param pointRule how the nodes get their points
- * @param boundary which point owns a position
- * @param tie which node owns a point that several nodes have
- * @param maxPoints the most points that {@link #place} builds; it decides no owner
+ * @param keyHash maps keys to positions; its space and signedness apply to the whole ring
+ * @param pointRule generates each node's points
+ * @param boundary selects the point that owns a position
+ * @param tie selects the owner if several nodes have a point at the same position
+ * @param maxPoints the maximum number of points that {@link #place} will build; does not affect ownership
  */
 public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary boundary, Tie tie, int maxPoints)
         implements PlacementRule {
 
-    /** Points per unit of weight in a native ring, unless asked otherwise. */
+    /** The default number of points per unit of weight. */
     public static final int DEFAULT_POINTS = 160;
 
-    /** The greatest number of points in a ring, unless asked otherwise. */
+    /** The default limit on the total number of points. */
     public static final int DEFAULT_MAX_POINTS = 1 << 20;
 
-    /** The greatest cap that can be asked for. */
+    /** The highest allowed value of {@link #maxPoints}. */
     public static final int LARGEST_MAX_POINTS = 1 << 28;
 
-    /** The native ring, version 1: {@value #DEFAULT_POINTS} points per unit of weight, XXH3-64, at or after. */
+    /**
+     * The native ring, version 1: {@value #DEFAULT_POINTS} points per unit of weight, XXH3-64 and
+     * {@link Boundary#AT_OR_AFTER}.
+     */
     public static final RingRule NATIVE = of(PositionHash.NATIVE);
 
-    /**
-     * The native ring with the points that its nodes name ({@link Node#points()}), instead of points made from their
-     * ids.
-     */
+    /** The native ring with {@linkplain Node#points() explicit points} instead of points generated from node ids. */
     public static final RingRule TOKENS = NATIVE.withGivenPoints();
 
     /**
-     * A sorted list that is sliced: a node's points are the starts of its slices in the native space, and a key belongs
-     * to the last start at or before its position, below the lowest one to the highest. Weights only distinguish drained nodes
-     * from active ones; a node that leaves gives its slices to the neighbours below.
+     * Range partitioning of the native hash space. A node's explicit points are the starts of its ranges, and a key
+     * belongs to the last start at or before its position, wrapping around to the highest. Weights only distinguish
+     * active from drained nodes. A removed node's ranges merge into the preceding ranges.
      */
     public static final RingRule RANGE = TOKENS.withBoundary(Boundary.AT_OR_BEFORE);
 
-    /** Checks the cap, and brings the points into the space of the keys. */
+    /** Validates {@code maxPoints} and adapts the point rule to the key hash's space. */
     public RingRule {
         requireCount("maxPoints", maxPoints);
-        if (pointRule instanceof LabelledPoints labels) {
+        if (pointRule instanceof LabeledPoints labels) {
             pointRule = labels.inSpaceOf(keyHash);
         } else if (pointRule instanceof GivenPoints) {
             pointRule = new GivenPoints(keyHash.space());
         }
     }
 
-    static void requireCount(String what, int count) {
+    static void requireCount(String name, int count) {
         if (count < 1 || count > LARGEST_MAX_POINTS) {
             throw new IllegalArgumentException(
-                    what + " must be from 1 to " + LARGEST_MAX_POINTS + " (was " + count + ")");
+                    name + " must be from 1 to " + LARGEST_MAX_POINTS + " (was " + count + ")");
         }
     }
 
-    /** The native ring with another hash for keys and labels. A tag or a prefix applies to keys only. */
+    /**
+     * Creates a ring with native defaults that uses the given hash for keys and labels. Its hash tag and prefix apply
+     * only to keys.
+     */
     public static RingRule of(PositionHash hash) {
-        return new RingRule(hash, LabelledPoints.of(hash), Boundary.AT_OR_AFTER, Tie.LOWEST_ID, DEFAULT_MAX_POINTS);
+        return new RingRule(hash, LabeledPoints.of(hash), Boundary.AT_OR_AFTER, Tie.LOWEST_ID, DEFAULT_MAX_POINTS);
     }
 
-    /** The native ring with another number of points per unit of weight. */
+    /** Creates a native ring with the given number of points per unit of weight. */
     public static RingRule ofPoints(int points) {
         return NATIVE.withPoints(points);
     }
 
-    /** This ring in another space. */
+    /** Returns a copy that uses the given hash space. */
     public RingRule withSpace(Space space) {
         return new RingRule(keyHash.withSpace(space), pointRule, boundary, tie, maxPoints);
     }
 
-    /** This ring with another hash for keys. The ring keeps its space. */
+    /** Returns a copy with the given key hash. The ring's space is unchanged. */
     public RingRule withKeyHash(PositionHash hash) {
         return new RingRule(hash.withSpace(keyHash.space()), pointRule, boundary, tie, maxPoints);
     }
 
-    /** This ring with only the tagged part of a key hashed; null hashes the whole key. */
+    /** Returns a copy that uses the given hash tag, or hashes whole keys if it is null. */
     public RingRule withTag(@Nullable HashTag tag) {
         return withKeyHash(keyHash.withTag(tag));
     }
 
-    /** This ring with another hash for labels. The ring keeps its space. */
+    /** Returns a copy with the given hash for point labels. The ring's space is unchanged. */
     public RingRule withPointHash(PositionHash hash) {
-        return withPointRule(new LabelledPoints(hash, pointsPerLabel(), label(), points(), count()));
+        return withPointRule(new LabeledPoints(hash, pointsPerLabel(), label(), points(), count()));
     }
 
-    /** This ring with so many points cut from the digest of each label. */
+    /** Returns a copy that derives the given number of points from each label's digest. */
     public RingRule withPointsPerLabel(int perLabel) {
-        return withPointRule(new LabelledPoints(pointHash(), perLabel, label(), points(), count()));
+        return withPointRule(new LabeledPoints(pointHash(), perLabel, label(), points(), count()));
     }
 
-    /** This ring with other labels. For a label without a number, lower the points first. */
+    /**
+     * Returns a copy with the given label template. If the template has no label number, first reduce {@link #points}
+     * to at most {@link #pointsPerLabel}.
+     */
     public RingRule withLabel(LabelTemplate label) {
-        return withPointRule(new LabelledPoints(pointHash(), pointsPerLabel(), label, points(), count()));
+        return withPointRule(new LabeledPoints(pointHash(), pointsPerLabel(), label, points(), count()));
     }
 
-    /** This ring with other labels, written as a {@link LabelTemplate}. */
+    /** Returns a copy with the given label template, in {@link LabelTemplate} syntax. */
     public RingRule withLabel(String template) {
         return withLabel(LabelTemplate.parse(template));
     }
 
-    /** This ring with so many points per unit of weight, made from labels. */
+    /** Returns a copy that generates the given number of points per unit of weight from labels. */
     public RingRule withPoints(int points) {
-        return withPointRule(new LabelledPoints(pointHash(), pointsPerLabel(), label(), points, count()));
+        return withPointRule(new LabeledPoints(pointHash(), pointsPerLabel(), label(), points, count()));
     }
 
-    /** This ring with another way from weights to numbers of points. */
+    /** Returns a copy with the given rule for converting weights to point counts. */
     public RingRule withCount(PointCount count) {
-        return withPointRule(new LabelledPoints(pointHash(), pointsPerLabel(), label(), points(), count));
+        return withPointRule(new LabeledPoints(pointHash(), pointsPerLabel(), label(), points(), count));
     }
 
-    /** This ring with the points that its nodes name. Weights then only report which nodes are drained. */
+    /** Returns a copy that uses the nodes' explicit points. Weights then only distinguish active from drained nodes. */
     public RingRule withGivenPoints() {
         return withPointRule(new GivenPoints(keyHash.space()));
     }
 
-    /** This ring with points that are made in another way. */
+    /** Returns a copy with the given point rule. */
     public RingRule withPointRule(PointRule pointRule) {
         return new RingRule(keyHash, pointRule, boundary, tie, maxPoints);
     }
 
-    /** This ring with another boundary. */
+    /** Returns a copy with the given boundary rule. */
     public RingRule withBoundary(Boundary boundary) {
         return new RingRule(keyHash, pointRule, boundary, tie, maxPoints);
     }
 
-    /** This ring with another winner of ties. */
+    /** Returns a copy with the given tie-breaking rule. */
     public RingRule withTie(Tie tie) {
         return new RingRule(keyHash, pointRule, boundary, tie, maxPoints);
     }
 
-    /** This ring with another cap on its points. */
+    /** Returns a copy with the given limit on the total number of points. */
     public RingRule withMaxPoints(int maxPoints) {
         return new RingRule(keyHash, pointRule, boundary, tie, maxPoints);
     }
 
-    /** A ring without labels answers with the native ones. */
-    private LabelledPoints labels() {
-        return pointRule instanceof LabelledPoints labels ? labels : LabelledPoints.of(keyHash);
+    /** Returns the label settings, or the native defaults if this ring does not use labels. */
+    private LabeledPoints labels() {
+        return pointRule instanceof LabeledPoints labels ? labels : LabeledPoints.of(keyHash);
     }
 
     /**
-     * {@code ring} for a native ring, {@code tokens} for one whose points are given, {@code range} where those start
-     * slices, {@code custom-ring} for any other.
+     * Returns {@code ring}, {@code tokens} or {@code range} for the predefined rings, and {@code custom-ring} for any
+     * other.
      */
     @Override
     public String type() {
         return isNative() ? "ring" : isTokens() ? "tokens" : isRange() ? "range" : "custom-ring";
     }
 
-    /** Whether this is the native ring, whatever its number of points. */
+    /** Returns whether this is {@link #NATIVE}, ignoring the number of points. */
     public boolean isNative() {
         return hasLabels() && canonical().equals(ofPoints(points()).canonical());
     }
 
-    /** Whether this is {@link #TOKENS}, whatever its greatest number of points. */
+    /** Returns whether this is {@link #TOKENS}, ignoring {@code maxPoints}. */
     public boolean isTokens() {
         return hasGivenPoints() && canonical().equals(TOKENS.canonical());
     }
 
-    /** Whether this is {@link #RANGE}, whatever its greatest number of points. */
+    /** Returns whether this is {@link #RANGE}, ignoring {@code maxPoints}. */
     public boolean isRange() {
         return hasGivenPoints() && canonical().equals(RANGE.canonical());
     }
 
-    /** How a label becomes the first of its points. */
+    /** Returns the hash that maps a label to its first point. */
     public PositionHash pointHash() {
         return labels().hash();
     }
 
-    /** How many points one label gives, by consecutive cuts of its digest. */
+    /** Returns the number of points taken from consecutive slices of each label's digest. */
     public int pointsPerLabel() {
         return labels().perLabel();
     }
 
-    /** How labels are spelled. */
+    /** Returns the label template. */
     public LabelTemplate label() {
         return labels().label();
     }
 
-    /** Points per unit of weight, or what else {@link #count} says; not used where labels make no points. */
+    /**
+     * Returns the base point count that {@link #count} scales, normally per unit of weight. Unused unless
+     * {@link #hasLabels}.
+     */
     public int points() {
         return labels().points();
     }
 
-    /** How weights become numbers of points; not used where labels make no points. */
+    /** Returns the rule that converts weights to point counts. Unused unless {@link #hasLabels}. */
     public PointCount count() {
         return labels().count();
     }
 
-    /** Whether points are made from labels, so that these, their hash and their number decide. */
+    /** Returns whether points are generated by hashing labels. */
     public boolean hasLabels() {
-        return pointRule instanceof LabelledPoints;
+        return pointRule instanceof LabeledPoints;
     }
 
-    /** Whether each node names its own points ({@link Node#points()}), so that labels, weights and counts make none. */
+    /** Returns whether the ring uses each node's {@linkplain Node#points() explicit points}. */
     public boolean hasGivenPoints() {
         return pointRule instanceof GivenPoints;
     }
@@ -230,7 +240,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return hasGivenPoints() ? Optional.of(keyHash.space()) : Optional.empty();
     }
 
-    /** Whether these are tokens; the points of other rings with given points are as their user gives them. */
+    /** Returns true only for a {@link #TOKENS} ring. In other rings, explicit points are considered user-defined. */
     @Override
     public boolean isPlanned() {
         return isTokens();
@@ -248,12 +258,14 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return options;
     }
 
-    /** What labels are spelled with, and the place in the {@linkplain Listing list} where ties go by that. */
+    /**
+     * Returns the attributes used in labels, plus {@code order} if ties are broken by {@linkplain Listing list order}.
+     */
     @Override
     public List<String> attributes() {
-        Stream<String> ofLabels = hasLabels() ? label().attributes().stream() : Stream.of();
-        Stream<String> ofTies = tie.isListed() ? Stream.of(Listing.ORDER) : Stream.of();
-        return Stream.concat(ofLabels, ofTies).distinct().sorted().toList();
+        Stream<String> labelAttributes = hasLabels() ? label().attributes().stream() : Stream.of();
+        Stream<String> tieAttributes = tie.usesListOrder() ? Stream.of(Listing.ORDER) : Stream.of();
+        return Stream.concat(labelAttributes, tieAttributes).distinct().sorted().toList();
     }
 
     @Override
@@ -269,23 +281,23 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         }
         if (total == 0) {
             throw new IllegalArgumentException(
-                    "a ring must have a point (no active node has weight enough for one): raise the"
-                            + " weights or the points; nothing was built");
+                    "a ring must have at least one point (no active node has enough weight for one):"
+                            + " raise the weights or the points; nothing was built");
         }
         return RingArcs.footprint(keyHash.space(), total, active);
     }
 
-    /** How many points the active nodes have together. Refuses more than the cap. */
+    /** Returns the total number of points, and throws if it exceeds {@code maxPoints}. */
     int countPoints(PointRule.Maker maker, List<Node> active) {
         BigInteger total = BigInteger.ZERO;
         for (Node node : active) {
             total = total.add(BigInteger.valueOf(maker.count(node)));
         }
         if (total.compareTo(BigInteger.valueOf(maxPoints)) > 0) {
-            BigInteger bytes = total.multiply(BigInteger.valueOf(RingArcs.bytesOfPoint(keyHash.space())));
-            throw new IllegalArgumentException("a ring has at most " + maxPoints + " points (" + total
-                    + " were asked for, about " + bytes
-                    + " bytes): lower points or weights, or raise maxPoints; nothing was built");
+            BigInteger bytes = total.multiply(BigInteger.valueOf(RingArcs.bytesPerPoint(keyHash.space())));
+            throw new IllegalArgumentException(
+                    "a ring may have at most " + maxPoints + " points (" + total + " were requested, about " + bytes
+                            + " bytes): lower points or weights, or raise maxPoints; nothing was built");
         }
         return total.intValue();
     }
@@ -295,9 +307,9 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         Footprint footprint = footprint(topology);
         ActiveNodes members = new ActiveNodes(topology);
         RingArcs arcs = members.count() < 2
-                ? RingArcs.whole(keyHash.space(), members)
+                ? RingArcs.singleOwner(keyHash.space(), members)
                 : new ArcCompiler(this, new RingPoints(this, topology, members)).compile(members);
-        return new PositionPlacement(topology, keyHash, arcs, footprint, Walk.ofRing(this, topology, members));
+        return new PositionPlacement(topology, keyHash, arcs, footprint, LookupTracer.ofRing(this, topology, members));
     }
 
     @Override

@@ -3,47 +3,46 @@ package dev.clockwise.placement;
 import java.util.Arrays;
 
 /**
- * Which zones and nodes a walk has met: marks of the calling thread, so that a walk allocates nothing once they have
- * grown to its topology. Empty between two walks. Not thread-safe.
+ * Thread-local scratch space that records the nodes and zones visited while building a preference list, so that lookups
+ * do not allocate. It must be cleared after each use. Not thread-safe.
  */
 final class SeenNodes {
 
-    private static final ThreadLocal<SeenNodes> OF_THREAD = ThreadLocal.withInitial(SeenNodes::new);
+    private static final ThreadLocal<SeenNodes> THREAD_LOCAL = ThreadLocal.withInitial(SeenNodes::new);
 
-    private long[] marks = new long[16];
-    private int[] counts = new int[16];
+    private long[] bits = new long[16];
+    private int[] zoneCounts = new int[16];
 
     private SeenNodes() {}
 
-    /** The marks of the calling thread, none set, for so many zones and nodes. */
-    static SeenNodes ofThread(int zones, int nodes) {
-        SeenNodes met = OF_THREAD.get();
+    /** Returns the calling thread's instance, grown to fit the given numbers of zones and nodes. */
+    static SeenNodes forCurrentThread(int zones, int nodes) {
+        SeenNodes seen = THREAD_LOCAL.get();
         int words = Math.max(zones, nodes) / Long.SIZE + 1;
-        if (met.marks.length < words) {
-            met.marks = new long[words];
+        if (seen.bits.length < words) {
+            seen.bits = new long[words];
         }
-        if (met.counts.length < zones) {
-            met.counts = new int[zones];
+        if (seen.zoneCounts.length < zones) {
+            seen.zoneCounts = new int[zones];
         }
-        return met;
+        return seen;
     }
 
-    /** Sets a mark; false if it was set before. */
-    boolean add(int number) {
-        long bit = 1L << number; // a shift counts modulo 64
-        long word = marks[number / Long.SIZE];
-        marks[number / Long.SIZE] = word | bit;
+    /** Marks an index as visited. Returns false if it already was. */
+    boolean add(int index) {
+        long bit = 1L << index; // the shift distance is taken modulo 64
+        long word = bits[index / Long.SIZE];
+        bits[index / Long.SIZE] = word | bit;
         return (word & bit) == 0;
     }
 
-    /** Counts one more of a zone. */
-    int count(int zone) {
-        return ++counts[zone];
+    /** Increments a zone's count and returns the new value. */
+    int incrementZone(int zone) {
+        return ++zoneCounts[zone];
     }
 
-    /** Takes all marks and counts away. */
     void clear() {
-        Arrays.fill(marks, 0);
-        Arrays.fill(counts, 0);
+        Arrays.fill(bits, 0);
+        Arrays.fill(zoneCounts, 0);
     }
 }

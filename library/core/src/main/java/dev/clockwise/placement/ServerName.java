@@ -6,17 +6,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server that a node is for another system, as that one spells it: the attribute {@value #SERVER}, or else the
- * node's id; a host with a port or without, or the path of a Unix socket.
+ * A node's server name as another system writes it: a host with an optional port, or a Unix socket path. It comes from
+ * the {@value #SERVER} attribute, or from the node id if that is not set.
  *
- * <p>Java clients spell the address as {@link java.net.InetSocketAddress} does, which depends on how it was resolved:
- * the attribute {@value #SOCKET} holds that text. Where it is left out, the host must be an IP address, of which the
- * text follows.
+ * <p>Java clients instead hash the text of an {@link java.net.InetSocketAddress}, which depends on how the address was
+ * resolved. The {@value #SOCKET} attribute supplies that text. It can be omitted if the host is an IPv4 address.
  *
- * @param text as spelled
- * @param host the part before the port; the path of a Unix socket
- * @param port null where none is spelled
- * @param socket the attribute {@value #SOCKET}, or what it would be; null where that is not known
+ * @param text the name as written
+ * @param host the part before the port, or the Unix socket path
+ * @param port the port, or null if none is written
+ * @param socket the given or derived socket address text, or null if it is unknown
  */
 record ServerName(
         String text,
@@ -24,29 +23,29 @@ record ServerName(
         @Nullable String port,
         @Nullable String socket) {
 
-    /** The attribute that holds the server. */
+    /** The attribute that contains the server name. */
     static final String SERVER = "server";
 
-    /** The attribute that holds the text of the socket address. */
+    /** The attribute that contains the socket address text. */
     static final String SOCKET = "socket";
 
-    /** The port of memcached, which many systems leave out. */
-    private static final String MEMCACHED = "11211";
+    /** The memcached default port, which many systems omit. */
+    private static final String DEFAULT_PORT = "11211";
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("(.*?)(?::(\\d{1,5}))?", Pattern.DOTALL);
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
-    private static final Pattern RESOLVED = Pattern.compile("([^/]*)/(.*):(\\d+)", Pattern.DOTALL);
+    private static final Pattern SOCKET_ADDRESS = Pattern.compile("([^/]*)/(.*):(\\d+)", Pattern.DOTALL);
 
     static ServerName of(Node node) {
         String given = node.attribute(SERVER);
         String text = given == null ? node.id() : given;
         Matcher parts = HOST_AND_PORT.matcher(text);
-        boolean whole = isPath(text) || text.indexOf(':') != text.lastIndexOf(':') || !parts.matches();
-        String host = whole ? text : parts.group(1);
-        String port = whole ? null : parts.group(2);
+        boolean isHostOnly = isPath(text) || text.indexOf(':') != text.lastIndexOf(':') || !parts.matches();
+        String host = isHostOnly ? text : parts.group(1);
+        String port = isHostOnly ? null : parts.group(2);
         String socket = node.attribute(SOCKET);
         if (socket == null && IPV4.matcher(host).matches()) {
-            socket = "/" + host + ":" + (port == null ? MEMCACHED : port);
+            socket = "/" + host + ":" + (port == null ? DEFAULT_PORT : port);
         }
         return new ServerName(text, host, port, socket);
     }
@@ -55,55 +54,55 @@ record ServerName(
         return text.startsWith("/");
     }
 
-    /** The path of the Unix socket; null where it is none. */
+    /** Returns the Unix socket path, or null if this is a network address. */
     @Nullable
     String unix() {
         return isPath(text) ? text : null;
     }
 
-    /** Host and port, the port left out where it is memcached's or none. */
-    String shortly() {
-        return withoutMemcached(host, port);
+    /** Returns the host, followed by the port unless it is the default. */
+    String shortForm() {
+        return omitDefaultPort(host, port);
     }
 
-    /** Host and port, memcached's where none is spelled. */
-    String fully() {
-        return host + ":" + portOrMemcached();
+    /** Returns host and port, adding the default port if none is written. */
+    String longForm() {
+        return host + ":" + portOrDefault();
     }
 
-    /** The port, memcached's where none is spelled. */
-    String portOrMemcached() {
-        return port == null || port.equals("0") ? MEMCACHED : port;
+    String portOrDefault() {
+        return port == null || port.equals("0") ? DEFAULT_PORT : port;
     }
 
-    /** The name of the host in the socket address, or its IP address where it has none; null where it is not known. */
+    /**
+     * Returns the socket address's host name, falling back to its IP address, or null if the socket address is unknown.
+     */
     @Nullable
     String hostName() {
         String name = socketPart(1);
         return name == null || !name.isEmpty() ? name : socketPart(2);
     }
 
-    /** The port of the socket address. */
     @Nullable
     String socketPort() {
         return socketPart(3);
     }
 
-    /** The name of the host, and the port unless it is memcached's. */
+    /** Returns the host name, followed by the port unless it is the default. */
     @Nullable
     String shortHostName() {
         String name = hostName();
-        return name == null ? null : withoutMemcached(name, socketPart(3));
+        return name == null ? null : omitDefaultPort(name, socketPart(3));
     }
 
-    /** The IP address, and the port unless it is memcached's. */
+    /** Returns the IP address, followed by the port unless it is the default. */
     @Nullable
     String shortIp() {
         String ip = socketPart(2);
-        return ip == null ? null : withoutMemcached(ip, socketPart(3));
+        return ip == null ? null : omitDefaultPort(ip, socketPart(3));
     }
 
-    /** The text of the socket address without the slash that it begins with where no name is known. */
+    /** Returns the socket address text without the leading slash that appears if it has no host name. */
     @Nullable
     String bareSocket() {
         return socket == null || !isPath(socket) ? socket : socket.substring(1);
@@ -113,11 +112,11 @@ record ServerName(
         if (socket == null) {
             return null;
         }
-        Matcher parts = RESOLVED.matcher(socket);
+        Matcher parts = SOCKET_ADDRESS.matcher(socket);
         return parts.matches() ? parts.group(group) : null;
     }
 
-    private static String withoutMemcached(String host, @Nullable String port) {
-        return port == null || port.equals(MEMCACHED) || port.equals("0") ? host : host + ":" + port;
+    private static String omitDefaultPort(String host, @Nullable String port) {
+        return port == null || port.equals(DEFAULT_PORT) || port.equals("0") ? host : host + ":" + port;
     }
 }

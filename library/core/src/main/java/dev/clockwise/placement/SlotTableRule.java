@@ -16,37 +16,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A table from slot to node that is kept in the nodes: each position of the key hash is a slot, and a node owns the
- * slots that its {@linkplain Node#points() points} name.
+ * An explicit slot table, as in Redis Cluster. Each position of the key hash is a slot, and each node lists its slots
+ * as its {@linkplain Node#points() points}.
  *
- * <p>As even as the table is; who makes it decides what a change moves, and {@code dev.clockwise.planner.Planner} makes
- * one that is even and moves the least. A slot that no active node claims, because its owner left or is drained or
- * because it was never given, belongs to the node that ranks first for its number by {@linkplain Scores rendezvous}, so
- * that every key has an owner and losing a node moves only that node's keys. A slot's preference list is its owner,
- * then the other nodes by that ranking, zones spread. Weights rank nodes and distinguish drained ones; they give no slots.
+ * <p>Balance and movement depend entirely on how slots are assigned; {@code dev.clockwise.planner.Planner} produces
+ * balanced tables with minimal movement. A slot that no active node claims is assigned by weighted rendezvous hashing,
+ * so every key has an owner and removing a node moves only its own keys. A slot's preference list is its owner followed
+ * by the other nodes in rendezvous order, spread across zones. Weights affect only that order and whether a node is
+ * drained.
  *
- * <p>Lookup O(1); 2 bytes a slot and 16 a node, and about 40 bytes a slot in the nodes; built in O(slots + unclaimed
- * slots × nodes). Immutable and thread-safe. The slots of Redis Cluster are specified in its <a
- * href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">cluster specification</a>.
+ * <p>Lookups are O(1). The table uses 2 bytes per slot and 16 per node, plus about 40 bytes per slot in the nodes
+ * themselves, and is built in O(slots + unclaimed slots × nodes). Immutable and thread-safe. See also the
+ * <a href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">Redis Cluster specification</a>.
  *
- * @param keyHash how a key becomes a slot
+ * @param keyHash maps keys to slots
  */
 public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
 
-    /** The greatest number of slots. */
+    /** The maximum number of slots. */
     public static final int MAX_SLOTS = 1 << 20;
 
-    /** In place of the number of a node: no node claims the slot. */
-    private static final char NOBODY = Slots.MAX_NODES;
+    /** The node index that marks a slot as unclaimed. */
+    private static final char UNCLAIMED = Slots.MAX_NODES;
 
     /** The 16,384 slots of Redis Cluster: CRC-16 of the part of the key in braces, or of the whole key. */
     public static final SlotTableRule REDIS_CLUSTER = new SlotTableRule(PositionHash.REDIS_CLUSTER);
 
     /**
-     * The table with a slot for each position of {@code keyHash}.
+     * Creates a rule with one slot for each position of {@code keyHash}.
      *
-     * @throws IllegalArgumentException if the space has more than {@value #MAX_SLOTS} positions, or more than the hash
-     *     has values, so that no key would reach some slots
+     * @throws IllegalArgumentException if the space has more than {@value #MAX_SLOTS} positions, or more positions than
+     *     the hash has values
      */
     public SlotTableRule {
         BigInteger size = keyHash.space().size();
@@ -56,15 +56,15 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
         }
         if (size.compareTo(keyHash.range()) > 0) {
             throw new IllegalArgumentException("slots of a table must be at most the " + keyHash.range()
-                    + " values of its hash, or no key would reach some (was " + size + " slots of " + keyHash
+                    + " values of its hash, or some slots would be unreachable (was " + size + " slots of " + keyHash
                     + "): choose fewer slots, or more bytes of a digest");
         }
     }
 
     /**
-     * A table of so many slots over XXH3-64 of the key, taken modulo their number.
+     * Creates a rule that maps a key to its XXH3-64 hash modulo the number of slots.
      *
-     * @param slots from 1 to {@value #MAX_SLOTS}; part of the mapping, so that it must never change
+     * @param slots from 1 to {@value #MAX_SLOTS}; changing it later remaps the keys
      * @throws IllegalArgumentException if the number is out of range
      */
     public static SlotTableRule ofSlots(int slots) {
@@ -75,7 +75,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
         return new SlotTableRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(slots)));
     }
 
-    /** How many slots there are. */
+    /** Returns the number of slots. */
     public int slots() {
         return keyHash.space().size().intValueExact();
     }
@@ -90,7 +90,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
         return List.of("key-hash=" + keyHash);
     }
 
-    /** The numbers of the slots. */
+    /** Returns the space of slot numbers. */
     @Override
     public Optional<Space> spaceOfGivenPoints() {
         return Optional.of(keyHash.space());
@@ -102,9 +102,11 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
     }
 
     /**
-     * O(claimed slots + nodes).
+     * {@inheritDoc}
      *
-     * @throws IllegalArgumentException if two active nodes claim one slot, or one claims a slot beyond the table
+     * <p>This implementation is O(claimed slots + nodes).
+     *
+     * @throws IllegalArgumentException if two active nodes claim the same slot, or a slot is out of range
      */
     @Override
     public Footprint footprint(Topology topology) {
@@ -124,53 +126,53 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
         ActiveNodes members = new ActiveNodes(topology);
         char[] claims = claims(members);
         Arcs arcs = members.count() < 2
-                ? RingArcs.whole(keyHash.space(), members)
-                : table(members, claims, topology.replicas());
-        Walk walk = Walk.ofSlots(arcs, members, 0, "by the table");
-        return new PositionPlacement(topology, keyHash, arcs, footprint(members, topology.replicas()), walk);
+                ? RingArcs.singleOwner(keyHash.space(), members)
+                : buildTable(members, claims, topology.replicas());
+        LookupTracer tracer = LookupTracer.ofSlots(arcs, members, 0, "by the table");
+        return new PositionPlacement(topology, keyHash, arcs, footprint(members, topology.replicas()), tracer);
     }
 
-    private Slots table(ActiveNodes members, char[] claims, int replicas) {
-        Scores scores = new Scores(members);
+    private Slots buildTable(ActiveNodes members, char[] claims, int replicas) {
+        RendezvousScores scores = new RendezvousScores(members);
         for (int slot = 0; slot < claims.length; slot++) {
-            if (claims[slot] == NOBODY) {
+            if (claims[slot] == UNCLAIMED) {
                 claims[slot] = (char) scores.first(slot);
             }
         }
         return new Slots(keyHash.space(), members, scores, claims, 0, replicas);
     }
 
-    /** The number of the node that claims each slot. */
+    /** Returns the index of the node that claims each slot. */
     private char[] claims(ActiveNodes members) {
-        Slots.requireCountable(members.count());
+        Slots.checkNodeCount(members.count());
         char[] claims = new char[slots()];
-        Arrays.fill(claims, NOBODY);
-        for (int number = 0; number < members.count(); number++) {
-            Node node = members.node(number);
+        Arrays.fill(claims, UNCLAIMED);
+        for (int index = 0; index < members.count(); index++) {
+            Node node = members.node(index);
             List<Position> points = node.points();
             if (!points.isEmpty() && !keyHash.space().contains(points.get(points.size() - 1))) {
-                throw refusal(
+                throw invalidSlots(
                         node,
                         "slots of node " + node.quotedId() + " must be below " + slots() + " (was "
                                 + points.get(points.size() - 1).toBigInteger()
-                                + "): take it from the node, or choose a larger table");
+                                + "): remove it from the node, or choose a larger table");
             }
             for (Position point : points) {
                 int slot = (int) point.low();
-                if (claims[slot] != NOBODY) {
-                    throw refusal(
+                if (claims[slot] != UNCLAIMED) {
+                    throw invalidSlots(
                             node,
                             "slot " + slot + " must belong to one node (was claimed by "
                                     + members.node(claims[slot]).quotedId() + " and " + node.quotedId()
-                                    + "): take it from one of them");
+                                    + "): remove it from one of them");
                 }
-                claims[slot] = (char) number;
+                claims[slot] = (char) index;
             }
         }
         return claims;
     }
 
-    private static RefusedNodeException refusal(Node node, String message) {
+    private static RefusedNodeException invalidSlots(Node node, String message) {
         return new RefusedNodeException(node, RefusedNodeException.POINTS, message + "; nothing was built");
     }
 

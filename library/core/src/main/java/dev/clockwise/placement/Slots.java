@@ -8,59 +8,59 @@ import dev.clockwise.Space;
 import java.util.List;
 
 /**
- * A table of equal arcs, each with its owner, over two nodes or more: a position's slot is its upper bits, or all
- * of it where there are as many slots as positions.
+ * A table of equally sized slots and their owners, for at least two nodes. A position's slot is given by its high bits,
+ * or is the position itself if the space has one position per slot.
  *
- * <p>The preference list of a slot is its owner, then the other nodes by {@linkplain Scores rendezvous} for the slot's
- * number, zones spread. Lookup O(1); 2 bytes a slot and 16 a node. Thread-safe, and its answers never change.
+ * <p>A slot's preference list is its owner followed by the other nodes in rendezvous order, spread across zones. Owner
+ * lookups are O(1). The table uses 2 bytes per slot and 16 per node. Thread-safe and effectively immutable.
  *
- * <p>The first list of a slot takes O(copies × nodes). It is kept for as many copies as the topology has replicas, and
- * at least 3, so that later ones take O(copies). That needs 2 bytes a slot for each copy but the first, and at most 16
- * MiB: a table that would need more keeps shorter lists. With replicas, those bytes are part of the footprint. Without,
- * the first list of two nodes or more allocates them.
+ * <p>Computing a slot's list takes O(copies × nodes). It is then cached up to the replication factor (at least 3), so
+ * later lookups take O(copies). The cache uses 2 bytes per slot for each copy after the first, up to 16 MiB; larger
+ * tables cache shorter lists. In a replicated topology the cache is part of the footprint. Otherwise it is allocated
+ * when a list of two or more nodes is first requested.
  */
 public final class Slots implements Arcs {
 
-    /** The most nodes that a table distinguishes. */
+    /** The maximum number of nodes, because owners are stored as chars. */
     static final int MAX_NODES = Character.MAX_VALUE;
 
     private final Space space;
     private final ActiveNodes members;
-    private final Scores scores;
-    /** The number of the owner of each slot. */
+    private final RendezvousScores scores;
+    /** The owner's node index for each slot. */
     private final char[] owners;
-    /** How many low bits of a position do not report its slot. */
+    /** The right shift that converts a position to its slot. */
     private final int shift;
 
     private final int replicas;
-    private final SlotLists lists;
+    private final SlotListCache lists;
 
-    Slots(Space space, ActiveNodes members, Scores scores, char[] owners, int shift, int replicas) {
+    Slots(Space space, ActiveNodes members, RendezvousScores scores, char[] owners, int shift, int replicas) {
         this.space = space;
         this.members = members;
         this.scores = scores;
         this.owners = owners;
         this.shift = shift;
         this.replicas = replicas;
-        this.lists = new SlotLists(members, scores, owners.length, replicas);
+        this.lists = new SlotListCache(members, scores, owners.length, replicas);
     }
 
     /**
-     * Refuses more nodes than a table distinguishes.
+     * Checks that the node count fits in a table.
      *
-     * @throws IllegalArgumentException if there are more than {@value #MAX_NODES}
+     * @throws IllegalArgumentException if it exceeds {@value #MAX_NODES}
      */
-    static void requireCountable(long active) {
+    static void checkNodeCount(long active) {
         if (active > MAX_NODES) {
-            throw new IllegalArgumentException("a table of slots holds at most " + MAX_NODES + " nodes (was " + active
-                    + "): divide the topology; nothing was built");
+            throw new IllegalArgumentException("a slot table supports at most " + MAX_NODES + " nodes (was " + active
+                    + "): split the topology; nothing was built");
         }
     }
 
-    /** The bytes of a table of so many slots over so many nodes. */
     static Footprint footprint(long slots, long nodes, int replicas) {
         long table = Footprint.array(slots, Character.BYTES);
-        return new Footprint(slots, table + Scores.bytes(nodes) + SlotLists.bytes(slots, nodes, replicas));
+        return new Footprint(
+                slots, table + RendezvousScores.bytes(nodes) + SlotListCache.bytes(slots, nodes, replicas));
     }
 
     @Override
@@ -96,8 +96,8 @@ public final class Slots implements Arcs {
     @Override
     public PreferenceList owners(int cell, int copies) {
         int size = Math.min(copies, members.count());
-        if (!lists.keeps(size)) {
-            return scores.list(owners[cell], cell, copies);
+        if (!lists.covers(size)) {
+            return scores.preferenceList(owners[cell], cell, copies);
         }
         Node[] list = new Node[size];
         lists.read(cell, owners[cell], list, size);
@@ -105,20 +105,20 @@ public final class Slots implements Arcs {
     }
 
     @Override
-    public int owners(int cell, Node[] into) {
-        int size = Math.min(into.length, members.count());
-        if (lists.keeps(size)) {
-            lists.read(cell, owners[cell], into, size);
+    public int owners(int cell, Node[] result) {
+        int size = Math.min(result.length, members.count());
+        if (lists.covers(size)) {
+            lists.read(cell, owners[cell], result, size);
             return size;
         }
-        return into.length <= replicas
-                ? scores.write(owners[cell], cell, into)
-                : owners(cell, into.length).copyInto(into);
+        return result.length <= replicas
+                ? scores.write(owners[cell], cell, result)
+                : owners(cell, result.length).copyInto(result);
     }
 
     /**
-     * The number of the node that ranks first for a slot among all but its owner. Without zones, that is the second of
-     * its preference list. O(nodes), and it allocates nothing.
+     * Returns the index of a slot's highest-ranked node other than its owner. Without zones, this is the second node of
+     * its preference list. O(nodes); does not allocate.
      */
     public int heirNumber(int cell) {
         return scores.firstWithout(cell, owners[cell]);

@@ -4,22 +4,22 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 
 /**
- * How a table that a position is looked up in, modulo its size, gets its entries.
+ * Generates the entries of the lookup table for a {@link TableRule}.
  *
  * <p>Implementations are immutable and thread-safe.
  */
 public interface TableEntries {
 
-    /** All that decides an entry, in a fixed form: what fingerprints cover. */
+    /** Returns a stable description of everything that affects the entries, for use in fingerprints. */
     String canonical();
 
     /**
-     * How many entries the table of these nodes has, two or more of which are active. O(nodes).
+     * Returns the table size for a topology with at least two active nodes. O(nodes).
      *
-     * @throws IllegalArgumentException if this fill cannot place these nodes
+     * @throws IllegalArgumentException if no table can be built for the nodes
      */
     long size(Topology topology);
 
-    /** The entries: for each the active node that it belongs to. */
+    /** Returns the active node that owns each entry. */
     Node[] entries(Topology topology);
 }

@@ -9,17 +9,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Position modulo the size of a table whose entries some other system fills: lists of servers repeated by weight,
- * buckets.
+ * Assigns a key to the table entry at its position modulo the table size. Dialects use this rule for systems that
+ * repeat servers by weight or map buckets to servers.
  *
- * <p>Preference lists go along the table. Lookup O(1). Immutable and thread-safe.
+ * <p>Preference lists continue along the table. Lookups are O(1). Immutable and thread-safe.
  *
- * @param keyHash how a key becomes a position
- * @param fill how the table is filled
+ * @param keyHash maps keys to positions
+ * @param fill generates the table's entries
  */
 public record TableRule(PositionHash keyHash, TableEntries fill) implements PlacementRule {
 
-    /** The most entries that a table has. */
+    /** The maximum table size. */
     public static final int MAX_ENTRIES = 1 << 24;
 
     @Override
@@ -34,13 +34,13 @@ public record TableRule(PositionHash keyHash, TableEntries fill) implements Plac
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = ActiveNodes.activeIn(topology);
+        long active = ActiveNodes.countIn(topology);
         if (active < 2) {
             return new Footprint(active, Footprint.array(active + 1, Long.BYTES));
         }
         long size = fill.size(topology);
         if (size > MAX_ENTRIES) {
-            throw new IllegalArgumentException("a table has at most " + MAX_ENTRIES + " entries (was " + size
+            throw new IllegalArgumentException("a table may have at most " + MAX_ENTRIES + " entries (was " + size
                     + "): lower the weights; nothing was built");
         }
         return ResidueTable.footprint(size, active);
@@ -51,10 +51,11 @@ public record TableRule(PositionHash keyHash, TableEntries fill) implements Plac
         Footprint footprint = footprint(topology);
         ActiveNodes members = new ActiveNodes(topology);
         Residues residues = members.count() < 2
-                ? ResidueRuns.whole(keyHash.space(), members)
-                : new ResidueTable(keyHash.space(), members, members.numbers(Arrays.asList(fill.entries(topology))));
+                ? ResidueRuns.singleOwner(keyHash.space(), members)
+                : new ResidueTable(keyHash.space(), members, members.indexesOf(Arrays.asList(fill.entries(topology))));
         return new PositionPlacement(
-                topology, keyHash, residues, footprint, Walk.ofTable(residues, members, (int) residues.modulus()));
+                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, members, (int)
+                        residues.modulus()));
     }
 
     @Override

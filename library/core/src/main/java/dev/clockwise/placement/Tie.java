@@ -3,39 +3,46 @@ package dev.clockwise.placement;
 import dev.clockwise.Position;
 import java.util.Locale;
 
-/** Which node owns a point that several nodes have at the same position. The losers own it when the winner leaves. */
+/**
+ * Selects the owner if several nodes have a ring point at the same position. If the winner is removed, another of these
+ * nodes takes over the point.
+ */
 public enum Tie {
-    /** The node whose id is lowest in the order of ids. */
+    /** The node with the lowest id wins. */
     LOWEST_ID,
-    /** The node whose id is highest in the order of ids: what a sorted map gives that was filled in that order. */
+    /** The node with the highest id wins, as when points are put into a sorted map in id order. */
     HIGHEST_ID,
-    /** The node that comes first in the {@linkplain Listing list}: what a stable sort gives. */
+    /** The first node in the {@linkplain Listing server list} wins, as with a stable sort. */
     FIRST_LISTED,
-    /** The node that comes last in the {@linkplain Listing list}: what a sorted map gives that was filled from it. */
+    /**
+     * The last node in the {@linkplain Listing server list} wins, as when points are put into a sorted map in list
+     * order.
+     */
     LAST_LISTED,
     /**
-     * Of n points in the order of their nodes' labels, the one that the position modulo n numbers; the others follow in
-     * that order, the first after the last. Losing a node may give its neighbours at such a point each other's keys.
+     * The n tied points are sorted by their nodes' labels, and the one at index position mod n wins. The others follow
+     * cyclically. Removing a node may therefore move keys between the remaining tied nodes.
      */
     BY_POSITION;
 
-    /** Whether places in the {@linkplain Listing list} decide, for {@link #BY_POSITION} between equal labels. */
-    boolean isListed() {
+    /** Returns whether {@linkplain Listing list order} matters. {@link #BY_POSITION} uses it to order equal labels. */
+    boolean usesListOrder() {
         return this == FIRST_LISTED || this == LAST_LISTED || this == BY_POSITION;
     }
 
     /**
-     * Which of {@code count} points at a position, in the order that the tie goes by, comes first, second and so on.
+     * Returns the index of the point with the given rank (0 for the winner) among {@code count} tied points in their
+     * base order.
      */
-    int numberInTie(Position position, int count, int place) {
+    int indexAtRank(Position position, int count, int rank) {
         return switch (this) {
-            case LOWEST_ID, FIRST_LISTED -> place;
-            case HIGHEST_ID, LAST_LISTED -> count - 1 - place;
-            case BY_POSITION -> ((int) position.remainder(count) + place) % count;
+            case LOWEST_ID, FIRST_LISTED -> rank;
+            case HIGHEST_ID, LAST_LISTED -> count - 1 - rank;
+            case BY_POSITION -> ((int) position.remainder(count) + rank) % count;
         };
     }
 
-    /** The word that documents use, such as {@code lowest-id}. */
+    /** Returns the name used in topology documents, such as {@code lowest-id}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

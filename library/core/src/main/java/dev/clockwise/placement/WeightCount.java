@@ -4,37 +4,37 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 
-/** Numbers of points by exact arithmetic. */
+/** The standard rules for converting weights to point counts, using exact arithmetic. */
 public enum WeightCount implements PointCount {
-    /** Points × weight, rounded half up, and at least one: that of native rings. */
+    /** Points × weight, rounded half up, with a minimum of one. Used by native rings. */
     PER_WEIGHT {
         @Override
         public long of(Totals totals, BigDecimal weight) {
             return Math.max(1, ROUNDED.of(totals, weight));
         }
     },
-    /** Points × weight, rounded half up; a light node may have none. */
+    /** Points × weight, rounded half up. A node with a low weight may get no points. */
     ROUNDED {
         @Override
         public long of(Totals totals, BigDecimal weight) {
             return product(totals.points(), weight, RoundingMode.HALF_UP);
         }
     },
-    /** Points × weight, of which the fraction is cut off; a light node may have none. */
+    /** Points × weight, rounded down. A node with a low weight may get no points. */
     FLOOR {
         @Override
         public long of(Totals totals, BigDecimal weight) {
             return product(totals.points(), weight, RoundingMode.FLOOR);
         }
     },
-    /** The same number for each node, whatever its weight. */
+    /** The same number of points for every node, regardless of weight. */
     FIXED {
         @Override
         public long of(Totals totals, BigDecimal weight) {
             return totals.points();
         }
     },
-    /** The node's part of points × nodes by weight, cut off to whole labels. */
+    /** Points × nodes × weight / total weight, rounded down to a whole number of labels. */
     SHARE {
         @Override
         public long of(Totals totals, BigDecimal weight) {

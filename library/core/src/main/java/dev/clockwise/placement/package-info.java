@@ -1,17 +1,18 @@
 /**
- * Where the owner of a key is found. Start at {@code PositionPlacement.owner}: it hashes the key to a position and asks
- * an {@link dev.clockwise.placement.Ownership}. Each rule builds one in its method {@code place}:
+ * The placement algorithms. Start with {@code PositionPlacement.owner}, which hashes a key to a position and looks it
+ * up in an {@link dev.clockwise.placement.Ownership}. Each rule builds its ownership in its {@code place} method:
  *
  * <ul>
- *   <li>{@code RingRule} sorts {@code RingPoints} into {@code RingArcs}. {@code ArcIndex.ownerAt} finds the owner.
- *   <li>{@code SlotsRule} and {@code SlotTableRule} fill {@code Slots}, an array of owners.
- *   <li>{@code ModuloRule}, {@code MaglevRule} and {@code TableRule} take a remainder: {@code Residues}.
- *   <li>{@code RendezvousRule} ranks nodes by {@code Scores}; {@code JumpRule} and {@code RankedRule} by a {@code Ranking}.
- *   <li>{@code BucketJumpRule} looks up the bucket of jump in a table: {@code BucketOwnership}.
+ *   <li>{@code RingRule} compiles {@code RingPoints} into {@code RingArcs}, which {@code ArcIndex} indexes.
+ *   <li>{@code SlotsRule} and {@code SlotTableRule} build {@code Slots}, an array of owners.
+ *   <li>{@code ModuloRule}, {@code MaglevRule} and {@code TableRule} build {@code Residues}, indexed by remainder.
+ *   <li>{@code RendezvousRule} ranks nodes with {@code RendezvousScores}; {@code JumpRule} and {@code RankedRule} use a
+ *       {@code Ranking}.
+ *   <li>{@code BucketJumpRule} maps jump hash buckets to nodes with {@code BucketOwnership}.
  * </ul>
  *
- * <p>Only a {@code KeyedRule} has no positions: {@code KeyedPlacement.owner} ranks nodes by the whole key.
- * {@code ActiveNodes.choose} makes the preference list. {@code Walk} names its steps for an explanation.
+ * <p>Only {@code KeyedRule} does not use positions: {@code KeyedPlacement} ranks nodes by the whole key.
+ * {@code ActiveNodes.choose} builds preference lists, and {@code LookupTracer} lists the steps for explanations.
  */
 @NullMarked
 package dev.clockwise.placement;

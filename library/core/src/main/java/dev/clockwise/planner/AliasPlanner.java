@@ -4,26 +4,26 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 
 /**
- * Plans topologies of a rule that is a name for another one.
+ * Plans topologies whose rule, such as a dialect, resolves to another rule that has a planner.
  *
- * @param rule the rule
- * @param form the one that it is a name for
- * @param planner the planner for that one
+ * @param rule the rule that the topologies use
+ * @param resolvedRule the rule that it resolves to
+ * @param delegate the planner for the resolved rule
  */
-record AliasPlanner(PlacementRule rule, PlacementRule form, Planner planner) implements Planner {
+record AliasPlanner(PlacementRule rule, PlacementRule resolvedRule, Planner delegate) implements Planner {
 
     @Override
     public Topology plan(Topology before, Topology wanted) {
-        return planner.plan(as("before", before), as("wanted", wanted))
+        return delegate.plan(withResolvedRule("before", before), withResolvedRule("wanted", wanted))
                 .withRule(rule)
                 .withEpoch(wanted.epoch());
     }
 
-    private Topology as(String side, Topology topology) {
+    private Topology withResolvedRule(String argumentName, Topology topology) {
         if (!topology.rule().equals(rule)) {
-            throw new IllegalArgumentException("the topology " + side + " must be placed by " + rule + " (was "
-                    + topology.rule() + "): plan between topologies of one rule");
+            throw new IllegalArgumentException("the topology \"" + argumentName + "\" must use the rule " + rule
+                    + " (was " + topology.rule() + "): plan between topologies with the same rule");
         }
-        return topology.withEpoch(0).withRule(form);
+        return topology.withEpoch(0).withRule(resolvedRule);
     }
 }

@@ -11,7 +11,10 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** The arcs of a ring while they are cut and handed over. Neighbours of one owner are joined. For one thread. */
+/**
+ * A mutable ring used during token planning, whose arcs can be split and transferred between nodes. Adjacent arcs with
+ * the same owner are merged. Not thread-safe.
+ */
 final class DraftRing {
 
     /** The {@code length} positions up to and including {@code end}, which is the owner's token. */
@@ -25,18 +28,18 @@ final class DraftRing {
     private final Map<BigInteger, OwnedArc> byEnd = new HashMap<>();
     private final Map<String, NavigableSet<OwnedArc>> byOwner = new HashMap<>();
 
-    /** A ring of so many positions, without arcs. */
+    /** Creates an empty ring with the given number of positions. */
     DraftRing(BigInteger space) {
         this.space = space;
     }
 
     static DraftRing of(Arcs arcs) {
         DraftRing ring = new DraftRing(arcs.space().size());
-        BigInteger last = BigInteger.ONE.negate();
+        BigInteger previousEnd = BigInteger.ONE.negate();
         for (int cell = 0; cell < arcs.cells(); cell++) {
             BigInteger end = arcs.end(cell).toBigInteger();
-            ring.add(end, end.subtract(last), arcs.owner(cell).id());
-            last = end;
+            ring.add(end, end.subtract(previousEnd), arcs.owner(cell).id());
+            previousEnd = end;
         }
         return ring;
     }
@@ -45,13 +48,13 @@ final class DraftRing {
         return space;
     }
 
-    int count() {
+    int arcCount() {
         return byEnd.size();
     }
 
-    /** The arcs of a node, the shortest first. */
+    /** Returns a node's arcs, shortest first. */
     NavigableSet<OwnedArc> ownedBy(String id) {
-        return byOwner.computeIfAbsent(id, each -> new TreeSet<>(SHORTEST_FIRST));
+        return byOwner.computeIfAbsent(id, unused -> new TreeSet<>(SHORTEST_FIRST));
     }
 
     List<Position> tokens(String id) {
@@ -66,18 +69,21 @@ final class DraftRing {
         return Objects.requireNonNull(byStart.get(arc.end)).owner;
     }
 
-    /** Gives {@code length} positions of an arc to another node. The last {@code kept} positions lie behind them. */
-    void hand(OwnedArc arc, BigInteger length, BigInteger kept, String target) {
+    /**
+     * Transfers {@code length} positions of an arc to another node. The transferred range ends {@code tailLength}
+     * positions before the end of the arc.
+     */
+    void transfer(OwnedArc arc, BigInteger length, BigInteger tailLength, String target) {
         remove(arc);
-        BigInteger end = arc.end.subtract(kept);
-        add(arc.end, kept, arc.owner);
+        BigInteger end = arc.end.subtract(tailLength);
+        add(arc.end, tailLength, arc.owner);
         add(end, length, target);
-        add(end.subtract(length), arc.length.subtract(kept).subtract(length), arc.owner);
+        add(end.subtract(length), arc.length.subtract(tailLength).subtract(length), arc.owner);
     }
 
-    /** Gives a node positions that have no owner yet. */
+    /** Assigns a range of unowned positions to a node. */
     void add(BigInteger end, BigInteger length, String owner) {
-        OwnedArc arc = new OwnedArc(wrapped(end), length, owner);
+        OwnedArc arc = new OwnedArc(wrap(end), length, owner);
         OwnedArc before = byEnd.get(start(arc));
         OwnedArc after = byStart.get(arc.end);
         if (before != null && before.owner.equals(owner)) {
@@ -99,13 +105,13 @@ final class DraftRing {
         ownedBy(arc.owner).remove(arc);
     }
 
-    /** The position just before an arc. */
+    /** Returns the exclusive start of an arc. */
     private BigInteger start(OwnedArc arc) {
-        return wrapped(arc.end.subtract(arc.length));
+        return wrap(arc.end.subtract(arc.length));
     }
 
-    /** Nearly all positions lie in the space already, and a division is slow. */
-    private BigInteger wrapped(BigInteger position) {
+    /** Reduces a position modulo the space, skipping the slow division if it is already in range. */
+    private BigInteger wrap(BigInteger position) {
         return position.signum() >= 0 && position.compareTo(space) < 0 ? position : position.mod(space);
     }
 }

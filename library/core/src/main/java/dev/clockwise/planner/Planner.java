@@ -8,34 +8,37 @@ import dev.clockwise.placement.SlotTableRule;
 import java.util.Optional;
 
 /**
- * Assigns {@linkplain Node#points() points} to nodes, for rules that keep their map in the document.
+ * Assigns {@linkplain Node#points() points} (ring tokens or slots) to nodes, for rules that store the assignment
+ * explicitly in the topology.
  *
- * <p>Deterministic: the same arguments give the same points. Implementations are immutable and thread-safe.
+ * <p>Planning is deterministic. Implementations are immutable and thread-safe.
  */
 public interface Planner {
 
     /**
-     * The planner of a rule; empty if the rule has none. A dialect of a slot table is planned as that table.
+     * Returns the planner for a rule, or empty if it has none. A dialect based on a slot table uses that table's
+     * planner.
      */
     static Optional<Planner> of(PlacementRule rule) {
-        if (rule instanceof RingRule ring && TokenPlanner.plans(ring)) {
+        if (rule instanceof RingRule ring && TokenPlanner.supports(ring)) {
             return Optional.of(TokenPlanner.DEFAULT);
         }
         if (rule instanceof SlotTableRule table) {
-            return Optional.of(new SlotPlanner(table));
+            return Optional.of(new SlotTablePlanner(table));
         }
         return rule.resolve(Topology.of()) instanceof SlotTableRule table
-                ? Optional.of(new AliasPlanner(rule, table, new SlotPlanner(table)))
+                ? Optional.of(new AliasPlanner(rule, table, new SlotTablePlanner(table)))
                 : Optional.empty();
     }
 
     /**
-     * The topology {@code wanted} with new points for its nodes. Shares follow the weights, and few keys move. Drained
-     * nodes get no points. Everything else stays as wanted.
+     * Returns {@code wanted} with new points, chosen so that shares follow the weights and few keys move. Drained nodes
+     * get no points. All other properties are preserved.
      *
-     * @param before what is placed now; it may have no nodes
-     * @param wanted the nodes to be, with their weights and zones
-     * @throws IllegalArgumentException if one of the two has another rule than this planner's, or cannot be placed
+     * @param before the current topology, which may have no nodes
+     * @param wanted the desired nodes, with their weights and zones
+     * @throws IllegalArgumentException if either topology has a rule that this planner does not support, or cannot be
+     *     placed
      */
     Topology plan(Topology before, Topology wanted);
 }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How many of a number of equal pieces each node is to have: its weight's exact part rounded down or up, so that the
- * part of each zone is rounded down or up too and all pieces are given. A node without a zone is a zone of its own.
+ * Computes how many slots each node should own. Each node's and each zone's ideal share is rounded either down or up,
+ * and all slots are assigned. A node without a zone forms its own zone.
  *
- * <p>Of all such roundings this one moves the fewest pieces, and among those it changes the fewest nodes that could
- * stay as they are, prefers the greatest remainders, then the lowest ids. Such a rounding always exists: controlled
- * rounding on a tree (Cox, "A constructive procedure for unbiased controlled rounding", JASA 1987, DOI
+ * <p>Among all such roundings, this picks the one that moves the fewest slots. Ties are broken by changing the fewest
+ * nodes, then by largest remainder, then by lowest id. A solution always exists, since this is controlled rounding on a
+ * tree (Cox, "A constructive procedure for unbiased controlled rounding", JASA 1987, DOI
  * 10.1080/01621459.1987.10478456). Exact; O(nodes log nodes).
  */
 final class Quotas {
@@ -27,56 +27,56 @@ final class Quotas {
      * cheapest.
      */
 
-    /** What raising a quota by one does, the best first. */
-    private enum Raise {
-        /** The node keeps all that it has. */
+    /** The effect of rounding a node's quota up instead of down, from most to least desirable. */
+    private enum RoundUpEffect {
+        /** The node keeps all of its slots. */
         KEEPS_ALL,
-        /** The node gives one less. */
+        /** The node loses one slot fewer. */
         GIVES_LESS,
-        /** The node takes one more. */
+        /** The node gains one slot more. */
         TAKES_MORE,
-        /** The node, which could have stayed as it is, takes one. */
+        /** The node gains a slot although it could have stayed unchanged. */
         TAKES_ONE;
 
-        static Raise of(int floor, int held) {
-            if (held > floor) {
-                return held == floor + 1 ? KEEPS_ALL : GIVES_LESS;
+        static RoundUpEffect of(int floor, int current) {
+            if (current > floor) {
+                return current == floor + 1 ? KEEPS_ALL : GIVES_LESS;
             }
-            return held < floor ? TAKES_MORE : TAKES_ONE;
+            return current < floor ? TAKES_MORE : TAKES_ONE;
         }
     }
 
-    /** A raise of the node or the zone of that number. */
-    private record Candidate(int number, Raise raise, BigInteger remainder) {
-        static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::raise)
+    /** A node or zone whose quota could be rounded up. */
+    private record Candidate(int index, RoundUpEffect effect, BigInteger remainder) {
+        static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::effect)
                 .thenComparing(Candidate::remainder, Comparator.reverseOrder())
-                .thenComparingInt(Candidate::number);
+                .thenComparingInt(Candidate::index);
     }
 
-    private final int pieces;
+    private final int slotCount;
     private final BigInteger[] weights;
-    private final BigInteger sum;
-    private final int[] held;
+    private final BigInteger totalWeight;
+    private final int[] currentCounts;
     private final int[] quotas;
 
-    private Quotas(List<Node> nodes, int pieces, int[] held) {
-        this.pieces = pieces;
+    private Quotas(List<Node> nodes, int slotCount, int[] currentCounts) {
+        this.slotCount = slotCount;
         this.weights = nodes.stream()
                 .map(node -> BigInteger.valueOf(node.scaledWeight()))
                 .toArray(BigInteger[]::new);
-        this.sum = sum(Arrays.asList(weights));
-        this.held = held;
+        this.totalWeight = sum(Arrays.asList(weights));
+        this.currentCounts = currentCounts;
         this.quotas = new int[weights.length];
     }
 
     /**
-     * The quotas of nodes of positive weight, of which there is at least one.
+     * Returns the quota of each node. There must be at least one node, and all weights must be positive.
      *
-     * @param held how many pieces each of them has now
+     * @param currentCounts the number of slots that each node currently owns
      */
-    static int[] of(List<Node> nodes, int pieces, int[] held) {
-        Quotas quotas = new Quotas(nodes, pieces, held);
-        quotas.round(zones(nodes));
+    static int[] of(List<Node> nodes, int slotCount, int[] currentCounts) {
+        Quotas quotas = new Quotas(nodes, slotCount, currentCounts);
+        quotas.round(groupByZone(nodes));
         return quotas.quotas;
     }
 
@@ -84,66 +84,68 @@ final class Quotas {
         return numbers.stream().reduce(BigInteger.ZERO, BigInteger::add);
     }
 
-    /** The numbers of the nodes of each zone. */
-    private static List<List<Integer>> zones(List<Node> nodes) {
-        Map<String, List<Integer>> named = new LinkedHashMap<>();
+    /** Returns the node indexes of each zone. */
+    private static List<List<Integer>> groupByZone(List<Node> nodes) {
+        Map<String, List<Integer>> byName = new LinkedHashMap<>();
         List<List<Integer>> zones = new ArrayList<>();
-        for (int number = 0; number < nodes.size(); number++) {
-            String zone = nodes.get(number).zone();
-            List<Integer> members = zone == null ? null : named.get(zone);
+        for (int index = 0; index < nodes.size(); index++) {
+            String zone = nodes.get(index).zone();
+            List<Integer> members = zone == null ? null : byName.get(zone);
             if (members == null) {
                 members = new ArrayList<>();
                 zones.add(members);
                 if (zone != null) {
-                    named.put(zone, members);
+                    byName.put(zone, members);
                 }
             }
-            members.add(number);
+            members.add(index);
         }
         return zones;
     }
 
     private void round(List<List<Integer>> zones) {
-        List<List<Candidate>> raises = new ArrayList<>();
-        List<Candidate> zoneRaises = new ArrayList<>();
-        int[] raised = new int[zones.size()];
-        int left = pieces;
+        List<List<Candidate>> candidatesByZone = new ArrayList<>();
+        List<Candidate> zoneCandidates = new ArrayList<>();
+        int[] roundUpCounts = new int[zones.size()];
+        int remaining = slotCount;
         for (int zone = 0; zone < zones.size(); zone++) {
             List<Candidate> candidates = roundDown(zones.get(zone));
-            BigInteger[] part =
-                    part(sum(zones.get(zone).stream().map(node -> weights[node]).toList()));
+            BigInteger[] share = idealShare(
+                    sum(zones.get(zone).stream().map(node -> weights[node]).toList()));
             int floors = zones.get(zone).stream().mapToInt(node -> quotas[node]).sum();
-            raised[zone] = part[0].intValueExact() - floors;
-            left -= part[0].intValueExact();
-            raises.add(candidates);
-            if (part[1].signum() > 0) {
-                // Remainders sum to more than the whole raises of this zone, each of them below one: there is one more.
-                zoneRaises.add(new Candidate(zone, candidates.get(raised[zone]).raise(), part[1]));
+            roundUpCounts[zone] = share[0].intValueExact() - floors;
+            remaining -= share[0].intValueExact();
+            candidatesByZone.add(candidates);
+            if (share[1].signum() > 0) {
+                // Another candidate must exist: the nodes' remainders are each below 1 and sum to more than the zone's
+                // round-up count.
+                zoneCandidates.add(
+                        new Candidate(zone, candidates.get(roundUpCounts[zone]).effect(), share[1]));
             }
         }
-        zoneRaises.sort(Candidate.BEST_FIRST);
-        zoneRaises.subList(0, left).forEach(zone -> raised[zone.number()]++);
-        for (int zone = 0; zone < raised.length; zone++) {
-            raises.get(zone).subList(0, raised[zone]).forEach(node -> quotas[node.number()]++);
+        zoneCandidates.sort(Candidate.BEST_FIRST);
+        zoneCandidates.subList(0, remaining).forEach(zone -> roundUpCounts[zone.index()]++);
+        for (int zone = 0; zone < roundUpCounts.length; zone++) {
+            candidatesByZone.get(zone).subList(0, roundUpCounts[zone]).forEach(node -> quotas[node.index()]++);
         }
     }
 
-    /** Sets the quotas of these nodes to their parts rounded down; the raises that are left to do, the best first. */
+    /** Sets the nodes' quotas to their shares rounded down, and returns the candidates for rounding up, best first. */
     private List<Candidate> roundDown(List<Integer> nodes) {
         List<Candidate> candidates = new ArrayList<>();
         for (int node : nodes) {
-            BigInteger[] part = part(weights[node]);
-            quotas[node] = part[0].intValueExact();
-            if (part[1].signum() > 0) {
-                candidates.add(new Candidate(node, Raise.of(quotas[node], held[node]), part[1]));
+            BigInteger[] share = idealShare(weights[node]);
+            quotas[node] = share[0].intValueExact();
+            if (share[1].signum() > 0) {
+                candidates.add(new Candidate(node, RoundUpEffect.of(quotas[node], currentCounts[node]), share[1]));
             }
         }
         candidates.sort(Candidate.BEST_FIRST);
         return candidates;
     }
 
-    /** The pieces that a weight asks for: whole ones, and the remainder over the sum of weights. */
-    private BigInteger[] part(BigInteger weight) {
-        return weight.multiply(BigInteger.valueOf(pieces)).divideAndRemainder(sum);
+    /** Returns the quotient and remainder of slots × weight / total weight. */
+    private BigInteger[] idealShare(BigInteger weight) {
+        return weight.multiply(BigInteger.valueOf(slotCount)).divideAndRemainder(totalWeight);
     }
 }

@@ -4,79 +4,77 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Which slots go from which holder to which target, while it is worked out. A holder gives no more than it must, a target
- * gets no more than it lacks. Not thread-safe.
+ * Accumulates the slot moves of a plan. A source never gives more than its surplus, and a target never receives more
+ * than its deficit. Not thread-safe.
  */
 final class SlotMoves {
 
     private static final int STAYS = -1;
 
-    /** The holder of each slot. */
-    private final int[] holders;
-    /** How many slots each holder has still to give. */
-    private final int[] gives;
-    /** How many slots each target still lacks. */
-    private final int[] lacks;
-    /** Who gets each slot. */
+    /** The current owner of each slot. */
+    private final int[] sources;
+    /** The number of slots that each source must still give up. */
+    private final int[] surpluses;
+    /** The number of slots that each target still needs. */
+    private final int[] deficits;
+    /** The new owner of each slot, or {@link #STAYS}. */
     private final int[] targets;
 
-    SlotMoves(int[] holders, int[] gives, int[] lacks) {
-        this.holders = holders;
-        this.gives = gives;
-        this.lacks = lacks;
-        this.targets = new int[holders.length];
+    SlotMoves(int[] sources, int[] surpluses, int[] deficits) {
+        this.sources = sources;
+        this.surpluses = surpluses;
+        this.deficits = deficits;
+        this.targets = new int[sources.length];
         Arrays.fill(targets, STAYS);
     }
 
-    /** Whether the slot moves. */
     boolean isMoved(int slot) {
         return targets[slot] != STAYS;
     }
 
-    /** Who gets a slot that moves. */
+    /** Returns the new owner of a slot that moves. */
     int target(int slot) {
         return targets[slot];
     }
 
-    /**
-     * Moves a slot to a target where the one has to give and the other lacks some; does nothing where the target is
-     * negative.
-     */
+    /** Moves a slot if its owner has a surplus and the target has a deficit. A negative target is ignored. */
     void offer(int slot, int target) {
-        if (target >= 0 && !isMoved(slot) && gives[holders[slot]] > 0 && lacks[target] > 0) {
+        if (target >= 0 && !isMoved(slot) && surpluses[sources[slot]] > 0 && deficits[target] > 0) {
             move(slot, target);
         }
     }
 
     private void move(int slot, int target) {
         targets[slot] = target;
-        gives[holders[slot]]--;
-        lacks[target]--;
+        surpluses[sources[slot]]--;
+        deficits[target]--;
     }
 
     /**
-     * Gives what is left to give: each holder to each target in proportion to what it lacks, within less than two slots.
-     * A holder gives its last slots, neighbours to the same target where that can be, so that documents stay short.
+     * Distributes each source's remaining surplus in proportion to the targets' deficits, accurate to within two slots.
+     * A source gives up its highest slots, in contiguous runs per target, which keeps topology documents short.
      */
-    void inProportion() {
-        EvenTurns turns = new EvenTurns(lacks);
+    void distributeRemaining() {
+        ProportionalSchedule schedule = new ProportionalSchedule(deficits);
         for (int[] slots : slotsToGive()) {
-            int[] order =
-                    IntStream.generate(turns::next).limit(slots.length).sorted().toArray();
+            int[] order = IntStream.generate(schedule::next)
+                    .limit(slots.length)
+                    .sorted()
+                    .toArray();
             for (int i = 0; i < order.length; i++) {
                 move(slots[i], order[i]);
             }
         }
     }
 
-    /** For each holder the slots that it has still to give, ascending. */
+    /** Returns the slots that each source must still give up, in ascending order. */
     private int[][] slotsToGive() {
-        int[] left = gives.clone();
-        int[][] slots = Arrays.stream(gives).mapToObj(int[]::new).toArray(int[][]::new);
-        for (int slot = holders.length - 1; slot >= 0; slot--) {
-            int holder = holders[slot];
-            if (left[holder] > 0 && !isMoved(slot)) {
-                slots[holder][--left[holder]] = slot;
+        int[] remaining = surpluses.clone();
+        int[][] slots = Arrays.stream(surpluses).mapToObj(int[]::new).toArray(int[][]::new);
+        for (int slot = sources.length - 1; slot >= 0; slot--) {
+            int source = sources[slot];
+            if (remaining[source] > 0 && !isMoved(slot)) {
+                slots[source][--remaining[source]] = slot;
             }
         }
         return slots;

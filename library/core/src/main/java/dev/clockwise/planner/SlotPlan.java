@@ -13,125 +13,122 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * One change of a slot table while it is worked out. Holders are numbered as the active nodes before, the next number
- * standing for none; targets as the active nodes wanted. Not thread-safe.
+ * Plans one change to a slot table. Sources are indexes into the previously active nodes, with one extra index for "no
+ * owner". Targets are indexes into the desired active nodes. Not thread-safe.
  */
 final class SlotPlan {
 
-    private static final int GONE = -1;
+    private static final int REMOVED = -1;
 
     private final Topology before;
     private final Partition table;
-    /**
-     * The wanted nodes under the same rule, with no slot claimed, so that each slot belongs to who ranks first for it.
-     */
-    private final Topology blank;
+    /** The desired topology with no slots claimed, so that each slot falls to its highest-ranked node. */
+    private final Topology unassigned;
 
     private final List<Node> targets;
-    private final Map<String, Integer> numbers = new HashMap<>();
-    /** The number as a target of each holder that stays. */
-    private final int[] staying;
+    private final Map<String, Integer> targetIndexById = new HashMap<>();
+    /** Each source's index as a target, or {@link #REMOVED}. */
+    private final int[] targetIndexOfSource;
 
-    private final int[] holders;
+    private final int[] sources;
     private final SlotMoves moves;
 
     /**
      * Plans the change.
      *
-     * @param blank the topology wanted, without points; at least one node is active
+     * @param unassigned the desired topology without points; it must have an active node
      */
-    SlotPlan(Topology before, Topology blank, int slots) {
+    SlotPlan(Topology before, Topology unassigned, int slots) {
         this.before = before;
-        this.blank = blank;
+        this.unassigned = unassigned;
         table = (Partition) Placement.of(before).ownership();
-        targets = blank.nodes().stream().filter(Node::isActive).toList();
-        targets.forEach(node -> numbers.put(node.id(), numbers.size()));
-        staying = new int[table.nodes().size() + 1];
-        Arrays.fill(staying, GONE);
+        targets = unassigned.nodes().stream().filter(Node::isActive).toList();
+        targets.forEach(node -> targetIndexById.put(node.id(), targetIndexById.size()));
+        targetIndexOfSource = new int[table.nodes().size() + 1];
+        Arrays.fill(targetIndexOfSource, REMOVED);
         Arrays.setAll(
-                staying,
-                holder -> holder < table.nodes().size() ? number(table.nodes().get(holder)) : GONE);
-        holders = IntStream.range(0, slots)
+                targetIndexOfSource,
+                source -> source < table.nodes().size()
+                        ? targetIndex(table.nodes().get(source))
+                        : REMOVED);
+        sources = IntStream.range(0, slots)
                 .map(slot -> table.ownerNumber(table.cellAt(slot)))
                 .toArray();
-        int[] gives = new int[staying.length];
-        for (int holder : holders) {
-            gives[holder]++;
+        int[] surpluses = new int[targetIndexOfSource.length];
+        for (int source : sources) {
+            surpluses[source]++;
         }
-        moves = new SlotMoves(holders, gives, settle(gives));
+        moves = new SlotMoves(sources, surpluses, applyQuotas(surpluses));
         if (before.replicas() > 1) {
-            toCopies();
+            offerToReplicas();
         }
-        if (blank.replicas() > 1) {
-            toFirst();
+        if (unassigned.replicas() > 1) {
+            offerToTopRanked();
         }
-        moves.inProportion();
+        moves.distributeRemaining();
     }
 
-    private int number(Node node) {
-        return numbers.getOrDefault(node.id(), GONE);
+    private int targetIndex(Node node) {
+        return targetIndexById.getOrDefault(node.id(), REMOVED);
     }
 
-    /** Takes from what each holder has what it keeps, up to its quota; what the quotas lack then. */
-    private int[] settle(int[] gives) {
-        int[] held = new int[targets.size()];
-        for (int holder = 0; holder < staying.length; holder++) {
-            if (staying[holder] != GONE) {
-                held[staying[holder]] = gives[holder];
+    /** Reduces each source's slot count to its surplus over its quota, in place, and returns each target's deficit. */
+    private int[] applyQuotas(int[] surpluses) {
+        int[] currentCounts = new int[targets.size()];
+        for (int source = 0; source < targetIndexOfSource.length; source++) {
+            if (targetIndexOfSource[source] != REMOVED) {
+                currentCounts[targetIndexOfSource[source]] = surpluses[source];
             }
         }
-        int[] lacks = Quotas.of(targets, holders.length, held);
-        for (int holder = 0; holder < staying.length; holder++) {
-            if (staying[holder] != GONE) {
-                int kept = Math.min(gives[holder], lacks[staying[holder]]);
-                gives[holder] -= kept;
-                lacks[staying[holder]] -= kept;
+        int[] deficits = Quotas.of(targets, sources.length, currentCounts);
+        for (int source = 0; source < targetIndexOfSource.length; source++) {
+            if (targetIndexOfSource[source] != REMOVED) {
+                int kept = Math.min(surpluses[source], deficits[targetIndexOfSource[source]]);
+                surpluses[source] -= kept;
+                deficits[targetIndexOfSource[source]] -= kept;
             }
         }
-        return lacks;
+        return deficits;
     }
 
-    /**
-     * Slots of holders that are gone, to nodes that have a copy of them: to the second of its list, then to the third,
-     * …
-     */
-    private void toCopies() {
-        int[][] lists = new int[holders.length][];
+    /** Offers the slots of removed nodes to nodes that already have a replica, in preference list order. */
+    private void offerToReplicas() {
+        int[][] lists = new int[sources.length][];
         for (int rank = 1; rank < before.replicas(); rank++) {
-            for (int slot = 0; slot < holders.length; slot++) {
-                if (staying[holders[slot]] == GONE && !moves.isMoved(slot)) {
-                    lists[slot] = rank == 1 ? list(slot) : lists[slot];
-                    int copy = rank < lists[slot].length ? lists[slot][rank] : GONE;
-                    moves.offer(slot, copy);
+            for (int slot = 0; slot < sources.length; slot++) {
+                if (targetIndexOfSource[sources[slot]] == REMOVED && !moves.isMoved(slot)) {
+                    lists[slot] = rank == 1 ? preferenceIndexes(slot) : lists[slot];
+                    int replica = rank < lists[slot].length ? lists[slot][rank] : REMOVED;
+                    moves.offer(slot, replica);
                 }
             }
         }
     }
 
-    private int[] list(int slot) {
+    private int[] preferenceIndexes(int slot) {
         return table.owners(table.cellAt(slot), before.replicas()).stream()
-                .mapToInt(this::number)
+                .mapToInt(this::targetIndex)
                 .toArray();
     }
 
-    /** Slots of holders that stay, to who ranks first for them. */
-    private void toFirst() {
-        Partition ranked = (Partition) Placement.of(blank).ownership();
-        for (int slot = 0; slot < holders.length; slot++) {
+    /** Offers each remaining slot to its highest-ranked node. */
+    private void offerToTopRanked() {
+        Partition ranked = (Partition) Placement.of(unassigned).ownership();
+        for (int slot = 0; slot < sources.length; slot++) {
             moves.offer(slot, ranked.ownerNumber(ranked.cellAt(slot)));
         }
     }
 
-    /** The slots of each node, by id. */
+    /** Returns the planned slots of each node, keyed by id. */
     Map<String, List<Position>> points() {
         List<List<Position>> slots = new ArrayList<>();
         targets.forEach(target -> slots.add(new ArrayList<>()));
-        for (int slot = 0; slot < holders.length; slot++) {
-            int owner = moves.isMoved(slot) ? moves.target(slot) : staying[holders[slot]];
+        for (int slot = 0; slot < sources.length; slot++) {
+            int owner = moves.isMoved(slot) ? moves.target(slot) : targetIndexOfSource[sources[slot]];
             slots.get(owner).add(Position.of(slot));
         }
         Map<String, List<Position>> points = new HashMap<>();
-        numbers.forEach((id, number) -> points.put(id, slots.get(number)));
+        targetIndexById.forEach((id, index) -> points.put(id, slots.get(index)));
         return points;
     }
 }

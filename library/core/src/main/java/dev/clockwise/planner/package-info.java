@@ -1,10 +1,13 @@
 /**
- * Makes the map of placements that keep it in the document. Start at {@link dev.clockwise.planner.Planner#of}.
+ * Assigns tokens and slots for placements that store them in the topology. Start with
+ * {@link dev.clockwise.planner.Planner#of}.
  *
  * <ul>
- *   <li>{@code TokenPlanner}, for rings: {@code FirstTokens} lays out a new one. For a change, {@code Holding} sets the
- *       bounds of each node, and {@code GreedyPass} hands over pieces of the {@code DraftRing}.
- *   <li>{@code SlotPlanner}, for slot tables: {@code Quotas} says how many slots a node gets, {@code SlotPlan} which.
+ *   <li>{@code TokenPlanner} plans rings. {@code InitialTokens} lays out a new ring. For a change,
+ *       {@code NodeAllocation} sets each node's bounds and {@code GreedyRebalancer} transfers ranges within a
+ *       {@code DraftRing}.
+ *   <li>{@code SlotTablePlanner} plans slot tables. {@code Quotas} determines how many slots each node gets, and
+ *       {@code SlotPlan} chooses them.
  * </ul>
  */
 @NullMarked

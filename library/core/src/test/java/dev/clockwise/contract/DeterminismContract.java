@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 public interface DeterminismContract extends PlacementSubject {
 
     @Test
-    default void theOrderOfNodesDecidesNothing() {
+    default void nodeOrderDoesNotAffectPlacement() {
         check("the order of nodes decides nothing", 8, random -> {
             Topology topology = topologies().next(random);
             assertAlike(random, topology, Topology.of(rule(), shuffled(random, topology.nodes())));
@@ -26,7 +26,7 @@ public interface DeterminismContract extends PlacementSubject {
     }
 
     @Test
-    default void nodesAddedOneByOneGiveTheSame() {
+    default void incrementalBuildEqualsBulkBuild() {
         check("nodes added one by one give the same", 6, random -> {
             Topology topology = topologies().next(random);
             Topology grown = Topology.of(rule(), List.of());

@@ -193,7 +193,7 @@ public interface ExactnessContract extends PlacementSubject {
     }
 
     @Test
-    default void theReverseMovesTheSame() {
+    default void reverseChangeMovesSameShare() {
         check("the reverse moves the same", 6, random -> {
             Change change = change(random);
             Movement there = PlacementSubject.movement(change.before(), change.after());
@@ -210,7 +210,7 @@ public interface ExactnessContract extends PlacementSubject {
     }
 
     @Test
-    default void theFirstNodesTakeAll() {
+    default void allKeysMoveWhenFirstNodesJoin() {
         check("the first nodes take all", 6, random -> {
             Placement placement = Placement.of(topologies().next(random, 1));
             Placement none = Placement.of(Topology.of(rule(), List.of()));

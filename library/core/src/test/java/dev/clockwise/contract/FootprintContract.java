@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 public interface FootprintContract extends PlacementSubject {
 
     @Test
-    default void thePredictedBytesAreHeld() {
+    default void predictedFootprintMatchesActualMemory() {
         check("the predicted bytes are held", 8, random -> {
             Topology topology = topologies().next(random);
             Footprint predicted = rule().footprint(topology);

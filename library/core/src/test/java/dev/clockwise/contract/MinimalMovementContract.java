@@ -90,7 +90,7 @@ public interface MinimalMovementContract extends PlacementSubject {
     }
 
     @Test
-    default void aMovementSaysWhatNobodyAskedFor() {
+    default void movementReportsNeedlessShare() {
         checkPromise(Promise.MINIMAL_MOVEMENT, "a movement says what nobody asked for", 8, random -> {
             Topology topology = topologies().next(random, 3);
             Movement movement = PlacementSubject.movement(

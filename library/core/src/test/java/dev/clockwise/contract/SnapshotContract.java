@@ -53,7 +53,7 @@ public interface SnapshotContract extends PlacementSubject {
     }
 
     @Test
-    default void everyAnswerBelongsToTheSnapshotAsked() throws InterruptedException, ExecutionException {
+    default void lookupReturnsNodesOfItsOwnSnapshot() throws InterruptedException, ExecutionException {
         SplittableRandom random = new SplittableRandom(10);
         List<byte[]> keys = Keys.users(64);
         Topology topology = Topology.of(rule(), List.of());

@@ -39,7 +39,7 @@ public interface TieContract extends PlacementSubject {
     }
 
     @Test
-    default void theSecondInheritsFromTheFirst() {
+    default void secondNodeTakesOverWhenOwnerLeaves() {
         checkPromise(Promise.STABLE_LISTS, "the second inherits from the first", 8, random -> {
             Topology topology = withoutZones(topologies().next(random, 4));
             Placement placement = Placement.of(topology);

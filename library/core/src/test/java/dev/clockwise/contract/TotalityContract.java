@@ -154,7 +154,7 @@ public interface TotalityContract extends PlacementSubject {
     }
 
     @Test
-    default void copiesFromZeroUpHaveAnAnswer() {
+    default void acceptsAnyNonNegativeCopyCount() {
         Placement placement = Placement.of(topologies().next(new SplittableRandom(5), 3));
         int active = (int)
                 placement.topology().nodes().stream().filter(Node::isActive).count();

@@ -28,7 +28,7 @@ public abstract class HashFunctionContract {
     /** Each length has its own code path in some function: XXH3 alone changes at 4, 9, 17, 129, 241 and 1025 bytes. */
     @ParameterizedTest
     @MethodSource("functions")
-    public void everyLengthAtAnOffset(HashFunction function) {
+    public void matchesOracleForEveryLengthAtAnOffset(HashFunction function) {
         SplittableRandom random = new SplittableRandom(function.digestBytes());
         UnaryOperator<byte[]> oracle = oracle(function);
         IntStream lengths =
@@ -71,7 +71,7 @@ public abstract class HashFunctionContract {
 
     @ParameterizedTest
     @MethodSource("functions")
-    public void manyThreads(HashFunction function) {
+    public void isThreadSafe(HashFunction function) {
         byte[] bytes = "user:42".getBytes(StandardCharsets.UTF_8);
         byte[] digest = function.digest(bytes, 0, bytes.length);
         assertThat(IntStream.range(0, 2_000).parallel().mapToObj(i -> function.digest(bytes, 0, bytes.length)))

@@ -68,7 +68,7 @@ class HashFunctionTest extends HashFunctionContract {
         "sha256, '', e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
         "sha256, abc, ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
     })
-    void publishedVectors(String name, String text, String hex) {
+    void matchesPublishedVectors(String name, String text, String hex) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         HashFunction function = named(name);
         assertThat(HexFormat.of().formatHex(function.digest(bytes, 0, bytes.length)))

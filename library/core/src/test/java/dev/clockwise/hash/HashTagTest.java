@@ -52,7 +52,7 @@ class HashTagTest {
     }
 
     @Test
-    void theHashedPartIsThatOfTheOracle() {
+    void hashedPartMatchesOracle() {
         int[] parts = {0};
         Property.check("the hashed part is that of the oracle", 5_000, random -> {
             HashTag tag = TAGS.get(random.nextInt(TAGS.size()));
@@ -85,7 +85,7 @@ class HashTagTest {
         "md5, 2^128",
         "sha1, 340282366920938463463374607431768211455"
     })
-    void aPositionIsThatOfTheHashedPart(String name, String size) {
+    void positionDependsOnlyOnHashedPart(String name, String size) {
         PositionHash whole = PositionHash.of(HashFunctionTest.named(name), Space.parse(size));
         Property.check("a position is that of the hashed part: " + name + " " + size, 1_000, random -> {
             HashTag tag = TAGS.get(random.nextInt(TAGS.size()));
@@ -101,7 +101,7 @@ class HashTagTest {
 
     /** What Java's own regular expression finds, lines and all. */
     @Test
-    void anEmptyPartReachesOnAsTheExpressionHasIt() {
+    void reachesOnModeMatchesJedisRegex() {
         PositionHash hash = PositionHash.NATIVE.withTag(new HashTag('{', '}', HashTag.Empty.REACHES_ON));
         Pattern expression = Pattern.compile("\\{(.+?)\\}");
         List<String> alphabet =
@@ -119,7 +119,7 @@ class HashTagTest {
 
     /** By a state machine that hashes as it reads, as the package does. */
     @Test
-    void anEmptyPartIsSkippedAsThePackageDoes() {
+    void skippedModeMatchesNpmPackage() {
         PositionHash hash = PositionHash.NATIVE.withTag(new HashTag('{', '}', HashTag.Empty.SKIPPED));
         Property.check("an empty part is skipped", 20_000, random -> {
             byte[] key = key(random, HashTag.BRACES);
@@ -175,7 +175,7 @@ class HashTagTest {
         "123456789,            12739, 123456789",
         "'',                   0,     ''"
     })
-    void redisClusterByItsDocumentation(String key, long slot, String hashed) {
+    void matchesRedisClusterDocumentationExamples(String key, long slot, String hashed) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         HashedPart part = PositionHash.REDIS_CLUSTER.hashedPart(bytes, 0, bytes.length);
         assertThat(new String(bytes, part.offset(), part.length(), StandardCharsets.UTF_8))
@@ -200,7 +200,7 @@ class HashTagTest {
     }
 
     @Test
-    void aTagIsReadBack() {
+    void toStringRoundTripsThroughParse() {
         for (HashTag tag : TAGS) {
             assertThat(HashTag.parse(tag.toString())).isEqualTo(tag);
         }
@@ -214,7 +214,7 @@ class HashTagTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "{}}", "{} whole-key", "{}  skipped", "é}", "{é", "{\t", "\u007f}", "😀"})
-    void otherTextIsNoTag(String text) {
+    void parseRejectsInvalidTags(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HashTag.parse(text))
                 .withMessage("hash tag must be two characters of printable ASCII, such as {} (was \"" + text + "\")");

@@ -92,7 +92,7 @@ class PositionHashTest {
     }
 
     @Test
-    void theRangeIsWhatTheCutCanGive() {
+    void rangeDependsOnCutWidth() {
         assertThat(PositionHash.NATIVE.range()).isEqualTo(BigInteger.ONE.shiftLeft(64));
         assertThat(PositionHash.of(HashFunction.MD5, DigestCut.first(2), Space.bits(32))
                         .range())
@@ -117,7 +117,7 @@ class PositionHashTest {
     }
 
     @Test
-    void partsAndTheirNames() {
+    void exposesComponentsAndCanonicalText() {
         PositionHash hash = PositionHash.of(HashFunction.SHA1, new DigestCut(3, 4, Order.LITTLE), Space.modulus(100));
         assertThat(hash.function()).isSameAs(HashFunction.SHA1);
         assertThat(hash.cut()).isEqualTo(new DigestCut(3, 4, Order.BIG).littleEndian());
@@ -154,7 +154,7 @@ class PositionHashTest {
     }
 
     @Test
-    void equalWhereAllPartsAre() {
+    void equalityCoversAllComponents() {
         PositionHash hash = PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32));
         assertThat(hash)
                 .isEqualTo(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.modulus(1L << 32)))
@@ -168,7 +168,7 @@ class PositionHashTest {
     }
 
     @Test
-    void refusals() {
+    void rejectsInvalidArguments() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PositionHash.of(HashFunction.CRC32, new DigestCut(1, 4, Order.BIG), Space.bits(32)))
                 .withMessage("digest cut must lie within the 4 bytes of crc32 (was offset 1, bytes 4)");
@@ -198,10 +198,10 @@ class PositionHashTest {
         assertThat(plain.number(Position.of(32_767))).isEqualTo(32_767);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> signed.position(BigInteger.valueOf(32_768)))
-                .withMessage("a number of this hash must be from -32768 to 32767 (was 32768)");
+                .withMessage("a hash value must be from -32768 to 32767 (was 32768)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         PositionHash.of(HashFunction.CRC16, Space.modulus(100)).withSigned(true))
-                .withMessage("signed positions need a space whose size is a power of two from 2 (was 100)");
+                .withMessage("signed positions need a space whose size is a power of two and at least 2 (was 100)");
     }
 }

@@ -23,7 +23,7 @@ class RedisClusterSlotTest {
     private static final PositionHash HASH = PositionHash.REDIS_CLUSTER;
 
     @Test
-    void slotsAreThoseOfARealServer() throws Exception {
+    void slotsMatchRealServer() throws Exception {
         SplittableRandom random = new SplittableRandom(16_384);
         List<String> different = new ArrayList<>();
         BitSet slots = new BitSet();

@@ -58,11 +58,11 @@ class TagPrefixesTest {
         }
         assertThatThrownBy(() -> TAGGED.withTagPrefixes(
                         IntStream.range(0, 65).mapToObj(i -> "p" + i).toList()))
-                .hasMessageContaining("at most 64 tag prefixes (was 65)");
+                .hasMessageContaining("at most 64 tag prefixes are allowed (was 65)");
     }
 
     @Test
-    void subKeysLeaveTheirPrefix() {
+    void subKeysDoNotStartWithTagPrefix() {
         SubKeys parts = SubKeys.of(16).withTagPrefixes(GROUPED.tagPrefixes());
         assertThat(parts.name("rq:likes", 3)).isEqualTo("#3#partrq:likes#3#part");
         assertThat(parts.name("likes", 3)).isEqualTo("likes#3#part");

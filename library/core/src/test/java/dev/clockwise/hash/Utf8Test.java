@@ -21,7 +21,7 @@ class Utf8Test {
     }
 
     @Test
-    void anyText() {
+    void matchesJdkForRandomText() {
         Property.check("any text", 2_000, random -> assertBytes(text(random, random.nextInt(40))));
     }
 
@@ -42,7 +42,7 @@ class Utf8Test {
     }
 
     @Test
-    void everyCharacterAlone() {
+    void matchesJdkForEveryCharacter() {
         IntStream.rangeClosed(0, 0xffff).mapToObj(c -> String.valueOf((char) c)).forEach(text -> {
             if (!Arrays.equals(Utf8.of(text).toArray(), text.getBytes(StandardCharsets.UTF_8))) {
                 assertBytes(text);
@@ -51,7 +51,7 @@ class Utf8Test {
     }
 
     @Test
-    void theEdgesOfEachLength() {
+    void matchesJdkAtEncodingLengthBoundaries() {
         for (int point : new int[] {0, 0x7f, 0x80, 0x7ff, 0x800, 0xd7ff, 0xe000, 0xffff, 0x10000, 0x10ffff}) {
             assertBytes(Character.toString(point));
             assertBytes("a" + Character.toString(point) + "b");
@@ -64,7 +64,7 @@ class Utf8Test {
     }
 
     @Test
-    void longAndShortKeysInTurn() {
+    void handlesAlternatingLongAndShortKeys() {
         SplittableRandom random = new SplittableRandom(4);
         for (int length : new int[] {0, 255, 256, 257, 10, 21_844, 21_845, 21_846, 3, 70_000, 200_000, 1}) {
             assertBytes(text(random, length));

@@ -68,7 +68,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void weightsWithNineDecimals() {
+    void supportsWeightsWithNineDecimals() {
         Placement placement =
                 modulo(Node.of("a").withWeight("0.000000001"), Node.of("b").withWeight("0.999999999"));
         BoundedLoad load = BoundedLoad.of(placement, "1");
@@ -97,7 +97,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void aReleaseMakesRoom() {
+    void releaseFreesCapacity() {
         BoundedLoad load = BoundedLoad.of(ABC, "1");
         assertThat(acquired(load, 0, 3)).isEqualTo("abc");
         load.release(Node.of("b"));
@@ -117,7 +117,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void allFormsOfAKeyAreOne() {
+    void allKeyOverloadsAgree() {
         Placement ring = Placement.ring("a", "b", "c", "d");
         byte[] key = "user:42".getBytes(StandardCharsets.UTF_8);
         byte[] within = "<user:42>".getBytes(StandardCharsets.UTF_8);
@@ -138,7 +138,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void noActiveNodeIsNoOwnerAndCountsNothing() {
+    void acquireWithoutActiveNodeReturnsNoneAndAddsNoLoad() {
         for (Placement placement : List.of(modulo(), modulo(Node.of("a").withWeight(0)))) {
             BoundedLoad load = BoundedLoad.of(placement, "1.25");
             assertThat(load.acquire("k")).isSameAs(Node.NONE);
@@ -149,14 +149,14 @@ class BoundedLoadTest {
     }
 
     @Test
-    void aBadRangeOfBytesCountsNothing() {
+    void invalidByteRangeAddsNoLoad() {
         BoundedLoad load = BoundedLoad.of(Placement.ring("a", "b"), "1");
         assertThatThrownBy(() -> load.acquire(new byte[3], 2, 2)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThat(load.total()).isZero();
     }
 
     @Test
-    void releasingWhatIsNotHeldIsRefused() {
+    void rejectsReleaseWithoutAcquire() {
         BoundedLoad load = BoundedLoad.of(ABC, "1");
         Node a = load.acquireAt(0);
         load.release(a);
@@ -164,8 +164,9 @@ class BoundedLoadTest {
         for (Node node : List.of(a, Node.of("c"), Node.of("stranger"))) {
             assertThatThrownBy(() -> load.release(node))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("a node must hold what is released (node \"" + node.id()
-                            + "\" holds nothing): release once what was acquired; the loads are unchanged");
+                    .hasMessage(
+                            "node \"" + node.id()
+                                    + "\" has no load to release: call release exactly once per acquire; the loads are unchanged");
         }
         assertThat(shown(load)).containsExactly("a 0/1", "b 1/1", "c 0/1");
         assertThat(load.total()).isEqualTo(1);
@@ -173,11 +174,11 @@ class BoundedLoadTest {
     }
 
     @Test
-    void aFactorBelowOneIsRefusedWithTheInequality() {
+    void rejectsFactorBelowOne() {
         assertThatThrownBy(() -> BoundedLoad.of(ABC, "0.999999999"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("load factor must be at least 1 (was 0.999999999): the sum of the capacities"
-                        + " ceil(factor × total × weight / weights) must be at least the total; nothing was built");
+                .hasMessage("load factor must be at least 1 (was 0.999999999): with a lower factor the nodes'"
+                        + " capacities cannot cover the total load; nothing was built");
         for (String factor : List.of("0", "-1", "-1e999999999", "1e-999999999")) {
             assertThatThrownBy(() -> BoundedLoad.of(ABC, factor)).hasMessageContaining("must be at least 1 (was ");
         }
@@ -189,12 +190,12 @@ class BoundedLoadTest {
             assertThatThrownBy(() -> BoundedLoad.of(ABC, factor))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage("load factor must be at most 1000 (was " + new BigDecimal(factor)
-                            + "): use the placement itself where loads need no bound; nothing was built");
+                            + "): use the placement directly if loads need no bound; nothing was built");
         }
         for (String factor : List.of("", "NaN", "1,25", "5/4")) {
             assertThatThrownBy(() -> BoundedLoad.of(ABC, factor))
-                    .hasMessage("load factor must be a decimal number (was \"" + factor
-                            + "\"): such as 1.25; nothing was built");
+                    .hasMessage("load factor must be a decimal number such as 1.25 (was \"" + factor
+                            + "\"); nothing was built");
         }
     }
 

@@ -51,18 +51,18 @@ class LoadAllocationTest {
     }
 
     @Test
-    void overARing() {
+    void acquireOnRingDoesNotAllocate() {
         assertNothingAllocated(Topology.of(RingRule.NATIVE, NODES));
     }
 
     @Test
-    void overModulo() {
+    void acquireOnModuloDoesNotAllocate() {
         assertNothingAllocated(Topology.of(ModuloRule.NATIVE, NODES));
     }
 
     /** Weights of many digits allocate no more than others. */
     @Test
-    void withWeightsOfManyDigits() {
+    void acquireWithPreciseWeightsDoesNotAllocate() {
         List<Node> nodes = NODES.stream()
                 .map(node -> node.withWeight(node.id().endsWith("7") ? "0.123456789" : "0.987654321"))
                 .toList();
@@ -75,7 +75,7 @@ class LoadAllocationTest {
 
     /** The measure itself is seen to measure: a key that passes its owner allocates a list. */
     @Test
-    void aKeyThatPassesItsOwnerAllocates() {
+    void fallbackPastFullOwnerAllocates() {
         BoundedLoad load = BoundedLoad.of(Placement.of(Topology.of(RingRule.NATIVE, NODES)), "1");
         Node owner = load.acquireAt(1);
         assertThat(allocated(() -> load.release(load.acquireAt(1)))).isGreaterThan(ROUNDS * 16L);

@@ -30,17 +30,17 @@ class LoadModelTest {
     private int refused;
 
     @Test
-    void overRings() {
+    void matchesModelOnRings() {
         check("bounded load over rings equals its definition", RingRule.ofPoints(5), 100);
     }
 
     @Test
-    void overModulo() {
+    void matchesModelOnModulo() {
         check("bounded load over modulo equals its definition", ModuloRule.NATIVE, 100);
     }
 
     @Test
-    void overRendezvous() {
+    void matchesModelOnRendezvous() {
         check("bounded load over rendezvous equals its definition", RendezvousRule.NATIVE, 60);
     }
 

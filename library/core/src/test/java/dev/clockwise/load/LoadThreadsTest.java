@@ -61,7 +61,7 @@ class LoadThreadsTest {
 
     /** The total only grows here, so a load that was granted under one total fits into every later one. */
     @Test
-    void acquiringOnlyNoLoadIsEverAboveItsCapacity() throws Exception {
+    void concurrentAcquiresNeverExceedCapacity() throws Exception {
         for (String factor : List.of("1", "1.1")) {
             BoundedLoad load = BoundedLoad.of(SEVEN, factor);
             inAllThreads(thread -> {
@@ -79,7 +79,7 @@ class LoadThreadsTest {
 
     /** A thread holds or handles at most {@code most} acquisitions, so the total is never above all threads' most. */
     @Test
-    void withReleasesNoLoadIsEverAboveTheCapacityOfTheGreatestTotal() throws Exception {
+    void loadWithReleasesNeverExceedsPeakCapacity() throws Exception {
         int most = 5;
         BoundedLoad load = BoundedLoad.of(SEVEN, "1.25");
         inAllThreads(thread -> {
@@ -106,7 +106,7 @@ class LoadThreadsTest {
 
     /** With as many places as acquisitions, each thread's search ends, though all but a few places are taken. */
     @Test
-    void theLastPlacesAreFound() throws Exception {
+    void concurrentAcquireAlwaysFindsCapacityAtFactorOne() throws Exception {
         Placement equal = Placement.ring("a", "b", "c", "d", "e");
         BoundedLoad load = BoundedLoad.of(equal, "1");
         inAllThreads(thread -> {
@@ -159,7 +159,7 @@ class LoadThreadsTest {
         load.update(Placement.ring("y"));
         load.update(Placement.ring("z"));
         load.update(Placement.ring("y"));
-        assertThat(load.known()).as("nodes kept in mind").isLessThanOrEqualTo(2);
+        assertThat(load.trackedNodeCount()).as("nodes kept in mind").isLessThanOrEqualTo(2);
     }
 
     private static void assertSettled(BoundedLoad load) {

@@ -33,7 +33,7 @@ class LoadUpdateTest {
     }
 
     @Test
-    void aJoinerTakesWhatTheOthersHaveNoRoomFor() {
+    void newNodeReceivesOverflowFromFullNodes() {
         BoundedLoad load = twoEach();
         Placement wider = ABC.plus(Node.of("d"));
         load.update(wider);
@@ -71,7 +71,7 @@ class LoadUpdateTest {
     }
 
     @Test
-    void aNodeThatComesBackFindsItsLoad() {
+    void readdedNodeKeepsItsLoad() {
         BoundedLoad load = twoEach();
         load.update(ABC.minus("a"));
         load.update(ABC.minus("b"));
@@ -119,7 +119,7 @@ class LoadUpdateTest {
     }
 
     @Test
-    void emptiedAndFilledAgain() {
+    void topologyCanBeEmptiedAndRefilled() {
         BoundedLoad load = twoEach();
         load.update(Placement.modulo());
         assertThat(load.acquireAt(0)).isSameAs(Node.NONE);
@@ -131,7 +131,7 @@ class LoadUpdateTest {
     }
 
     @Test
-    void manyNodesThatComeAndGoLeaveNothingBehind() {
+    void removedNodesDoNotLeakCounters() {
         BoundedLoad load = BoundedLoad.of(Placement.modulo("x0"), "1");
         for (int i = 1; i < 1_000; i++) {
             Node node = load.acquire("k");
@@ -139,6 +139,6 @@ class LoadUpdateTest {
             load.release(node);
         }
         assertThat(load.total()).isZero();
-        assertThat(load.known()).isLessThanOrEqualTo(3);
+        assertThat(load.trackedNodeCount()).isLessThanOrEqualTo(3);
     }
 }

@@ -90,7 +90,7 @@ class ArcListTest {
 
     /** In a wide space an arc may end where its lower word overflows. */
     @Test
-    void endsAtTheBorderOfAWord() {
+    void handlesArcEndingAt64BitBoundary() {
         RingRule wide =
                 RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128))).withGivenPoints();
         Placement ring = Placement.of(Topology.of(

@@ -42,7 +42,7 @@ class CopyMovementTest {
     @ParameterizedTest
     @CsvSource({"1, 1, 10", "2, 1, 20", "100, 1, 60", "256, 1, 20", "300, 1, 20", "100, 2, 3"})
     @Tag("long")
-    void everyHashValueCounted(int size, int bytes, int cases) {
+    void matchesExhaustiveCountOfHashValues(int size, int bytes, int cases) {
         SmallWorld world = new SmallWorld(size, bytes);
         Property.check("copies of " + world, cases, random -> {
             Side before = world.random(random, true);
@@ -131,7 +131,7 @@ class CopyMovementTest {
     }
 
     @Test
-    void aJoinCreatesWhatItDrops() {
+    void joinCreatesAsManyCopiesAsItDrops() {
         Property.check("a join creates what it drops", 10, random -> {
             Placement before = Placement.ring("a", "b", "c", "d", "e");
             Placement after = before.plus(Node.of("f" + random.nextInt(100)));
@@ -147,7 +147,7 @@ class CopyMovementTest {
     }
 
     @Test
-    void theNodeIsTheOneThatIs() {
+    void reportsNodeFromNewTopology() {
         Placement before = Placement.ring("a", "b", "c");
         Node moved = Node.of("b").withAddress("redis://10.0.0.2:6379");
         CopyMovement movement = Movement.between(before, before.with(moved)).copies(2);
@@ -157,7 +157,7 @@ class CopyMovementTest {
     }
 
     @Test
-    void refusals() {
+    void rejectsInvalidArguments() {
         Placement ring = Placement.ring("a", "b");
         Placement modulo = Placement.modulo("a", "b");
         Placement other = Placement.of(
@@ -167,11 +167,11 @@ class CopyMovementTest {
                 .withMessage("copies must be 1 or more (was 0)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.of(ring, modulo).copies(2))
-                .withMessage("the movement of copies needs arcs on both sides (was ring and"
-                        + " modulo): name two rings or tables of slots");
+                .withMessage("the movement of copies needs two placements with arcs (was ring and modulo): use rings"
+                        + " or slot tables");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.expected(ring, other).copies(2))
-                .withMessageStartingWith("exact movement needs one key hash on both sides");
+                .withMessageStartingWith("exact movement needs the same key hash in both placements");
         assertThat(Movement.between(ring, ring).copies(2).arcs()).isEmpty();
         assertThat(ring.ownersAt(Position.of(0), 2)).hasSize(2);
     }

@@ -47,7 +47,7 @@ class ExhaustiveMovementTest {
         "65535, 2, 2",
         "70000, 2, 2"
     })
-    void anyTwoPlacements(int size, int bytes, int cases) {
+    void movementMatchesExhaustiveCountForAnyTwoPlacements(int size, int bytes, int cases) {
         SmallWorld world = new SmallWorld(size, bytes);
         Property.check("any two placements of " + world, cases, random -> {
             Side before = world.random(random, false);
@@ -57,7 +57,7 @@ class ExhaustiveMovementTest {
     }
 
     @Test
-    void everyBoundaryAndTieAgainstEachOther() {
+    void movementIsExactForEveryBoundaryAndTiePair() {
         SmallWorld world = new SmallWorld(100, 1);
         Property.check("every boundary and tie against each other", 15, random -> {
             List<Node> nodes = world.nodes(random);

@@ -119,7 +119,7 @@ class NeedlessMovementTest {
     }
 
     @Test
-    void pointsThatTheUserNamesAreAskedFor() {
+    void changingUserDefinedPointsMarksNodeAsChanged() {
         Topology before = Topology.of(
                 RingRule.RANGE, List.of(points("a", LongStream.of(0)), points("b", LongStream.of(1L << 62))));
         Topology after = before.with(points("b", LongStream.of(1L << 61)));
@@ -132,7 +132,7 @@ class NeedlessMovementTest {
 
     /** Points that a rule ignores, and a change of the rule, make no changed node. */
     @Test
-    void otherPointsAreNot() {
+    void ignoredOrPlannedPointsDoNotMarkNodeAsChanged() {
         Topology ring = Topology.of(Node.of("a"), Node.of("b"));
         Topology pointed =
                 Topology.of(points("a", LongStream.of(7)), Node.of("b").withAddress("h:1"));

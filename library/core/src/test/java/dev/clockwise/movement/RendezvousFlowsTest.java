@@ -42,7 +42,7 @@ class RendezvousFlowsTest {
     }
 
     @Test
-    void aLeaverIsInheritedByWeight() {
+    void removedNodesKeysAreSplitByWeight() {
         Placement before = rendezvous(node("a", 3), node("b", 1), node("c", 2));
         // a owns 3/6; of it b takes 1/3, c 2/3.
         assertThat(flows(before, before.minus("a"))).isEqualTo(Map.of("a>b", Share.of(1, 6), "a>c", Share.of(1, 3)));
@@ -56,7 +56,7 @@ class RendezvousFlowsTest {
     }
 
     @Test
-    void aGreaterWeightTakesTheDifference() {
+    void increasedWeightGainsTheShareDifference() {
         Placement before = rendezvous(node("a", 1), node("b", 1), node("c", 1));
         // a goes from 1/3 to 3/5: it gains 4/15, half from each of the others.
         assertThat(flows(before, before.with(node("a", 3))))
@@ -67,7 +67,7 @@ class RendezvousFlowsTest {
     }
 
     @Test
-    void aReplacementPassesOnDirectly() {
+    void replacingANodeGivesExpectedFlows() {
         // The new node's draws are its own: what it takes of the leaver's is its part, not all.
         Placement before = rendezvous(node("a", 1), node("b", 1));
         Placement after = rendezvous(node("b", 1), node("c", 1));
@@ -78,7 +78,7 @@ class RendezvousFlowsTest {
     }
 
     @Test
-    void keysDoWhatTheoryExpects() {
+    void countedFlowsMatchExpectedFlows() {
         int keys = 4_000;
         Property.check("keys do what theory expects", 25, random -> {
             Placement before = random(random);

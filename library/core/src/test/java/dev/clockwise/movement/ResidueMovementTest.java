@@ -49,7 +49,7 @@ class ResidueMovementTest {
 
     /** What moves between two tables of one size is what their entries say. */
     @Test
-    void tablesOfOneSizeEntryByEntry() {
+    void equalSizeTablesMatchEntryByEntryComparison() {
         Property.check("tables of one size entry by entry", 10, random -> {
             Placement before = place(MaglevRule.NATIVE, nodes(0, 2 + random.nextInt(20)));
             Placement after = place(MaglevRule.NATIVE, nodes(1, 3 + random.nextInt(20)));
@@ -73,7 +73,7 @@ class ResidueMovementTest {
     /** The moduli 7 and 2,796,203 have a common multiple above 2^24, 7 and 2,396,743 one below. */
     @Test
     @Tag("exhaustive")
-    void longPeriodsAreExpectedToWithinTheRestOfTheSpace() {
+    void longPeriodsUseExpectedMovement() {
         List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
         Placement table = place(MaglevRule.ofTable(7), few);
         assertPeriod(table, runs(2_000_000, 396_743), Method.EXACT);
@@ -84,7 +84,7 @@ class ResidueMovementTest {
 
     /** The modulus is 7 · 2,396,747, above 2^24, so that residues of 7 meet only their own kind. */
     @Test
-    void aTableThatDividesALongModulus() {
+    void tableSizeDividingLongModulusMustBeCounted() {
         List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
         Placement table = place(MaglevRule.ofTable(7), few);
         Placement runs = runs(16_777_226, 3);
@@ -131,7 +131,7 @@ class ResidueMovementTest {
     }
 
     @Test
-    void arcsAgainstRemaindersAreExpected() {
+    void ringVersusModuloUsesExpectedMovement() {
         Placement maglev = place(MaglevRule.NATIVE, nodes(0, 5));
         for (PlacementRule rule : List.of(RingRule.NATIVE, SlotsRule.NATIVE)) {
             Placement other = place(rule, nodes(0, 4));

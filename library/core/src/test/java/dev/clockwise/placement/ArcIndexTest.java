@@ -90,7 +90,7 @@ class ArcIndexTest {
 
     @ParameterizedTest
     @EnumSource(Starts.class)
-    void anyStarts(Starts starts) {
+    void findsOwnerForAnyCellStarts(Starts starts) {
         Property.check("index of " + starts, 20, random -> {
             for (Space space : SPACES) {
                 check(space, starts, 1 + random.nextInt(120), 1 + random.nextInt(40), random);
@@ -101,7 +101,7 @@ class ArcIndexTest {
     /** Codes of so many bits that few or none are left for the cut. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 255, 16_383, 16_384, 32_767, 32_768, 1_000_000})
-    void anyNumberOfNodes(int nodes) {
+    void findsOwnerForAnyNodeCount(int nodes) {
         Property.check("index of " + nodes + " nodes", 20, random -> {
             check(Space.BITS_64, Starts.RANDOM, 300, nodes, random);
             check(Space.bits(128), Starts.RANDOM, 300, nodes, random);

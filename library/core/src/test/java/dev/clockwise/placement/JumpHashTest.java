@@ -15,7 +15,7 @@ class JumpHashTest {
     private static final long MULTIPLIER = 2862933555777941757L;
 
     @Test
-    void everyBucketCountUpToTenThousand() {
+    void matchesGuavaUpToTenThousandBuckets() {
         SplittableRandom random = new SplittableRandom(1);
         List<String> wrong = new ArrayList<>();
         for (int buckets = 1; buckets <= 10_000; buckets++) {
@@ -27,7 +27,7 @@ class JumpHashTest {
     }
 
     @Test
-    void manyBuckets() {
+    void matchesGuavaForLargeBucketCounts() {
         SplittableRandom random = new SplittableRandom(2);
         List<String> wrong = new ArrayList<>();
         for (int i = 0; i < 100_000; i++) {
@@ -79,11 +79,11 @@ class JumpHashTest {
     }
 
     private static int landing(int n, long m) {
-        return (int) Math.min(JumpHash.landing(n, m), Integer.MAX_VALUE);
+        return (int) Math.min(JumpHash.nextBucket(n, m), Integer.MAX_VALUE);
     }
 
     @Test
-    void exactDivisionsLandWhereDoublesDo() {
+    void exactDivisionsMatchDoubleArithmetic() {
         long[] pairs = {0, 0};
         exactDivisions(10_000, (n, m) -> {
             pairs[0]++;
@@ -93,7 +93,7 @@ class JumpHashTest {
     }
 
     @Test
-    void drawsBesideExactDivisionsLandWhereDoublesDo() {
+    void nearExactDivisionsMatchDoubleArithmetic() {
         long[] wrong = {0};
         exactDivisions(2_000, (n, m) -> {
             for (long draw = Math.max(1, m - 2); draw <= Math.min(GREATEST_DRAW, m + 2); draw++) {
@@ -111,12 +111,12 @@ class JumpHashTest {
 
     /** The program in the paper rounds twice: where a draw divides exactly it may land one lower, and nowhere else. */
     @Test
-    void theProgramInThePaperLandsOneLowerAtTimes() {
+    void publishedAlgorithmSometimesGivesOneBucketLower() {
         assertThat(paperLanding(49, 49)).isEqualTo(GREATEST_DRAW - 1);
-        assertThat(JumpHash.landing(49, 49)).isEqualTo(GREATEST_DRAW);
+        assertThat(JumpHash.nextBucket(49, 49)).isEqualTo(GREATEST_DRAW);
         long[] counts = {0, 0};
         exactDivisions(10_000, (n, m) -> {
-            long less = m == GREATEST_DRAW ? 0 : JumpHash.landing(n, m) - paperLanding(n, m);
+            long less = m == GREATEST_DRAW ? 0 : JumpHash.nextBucket(n, m) - paperLanding(n, m);
             counts[0] += less == 1 ? 1 : 0;
             counts[1] += less == 0 || less == 1 ? 0 : 1;
         });
@@ -131,12 +131,12 @@ class JumpHashTest {
 
     /** Keys made backwards from their second draw, so that it divides exactly: both sides of every such edge. */
     @Test
-    void keysWhoseDrawDividesExactly() {
+    void matchesGuavaWhenDrawDividesExactly() {
         SplittableRandom random = new SplittableRandom(4);
         List<String> wrong = new ArrayList<>();
         int[] keys = {0};
         exactDivisions(40, (n, m) -> {
-            long landing = JumpHash.landing(n, m);
+            long landing = JumpHash.nextBucket(n, m);
             if (n > 1 && (landing <= JumpHash.MAX_BUCKETS || m == GREATEST_DRAW)) {
                 long key = keyOf(random, n, m);
                 int edge = m == GREATEST_DRAW ? n + 1 : (int) landing;
@@ -160,7 +160,7 @@ class JumpHashTest {
         while (true) {
             long second = (m - 1) << 33 | random.nextLong() >>> 31;
             long first = (second - 1) * inverse;
-            if (JumpHash.landing(1, (first >>> 33) + 1) == n - 1) {
+            if (JumpHash.nextBucket(1, (first >>> 33) + 1) == n - 1) {
                 return (first - 1) * inverse;
             }
         }

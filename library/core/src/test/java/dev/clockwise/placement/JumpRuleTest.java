@@ -27,7 +27,7 @@ class JumpRuleTest {
     }
 
     @Test
-    void theOwnerIsGuavasAndCopiesFollowIt() {
+    void ownerMatchesGuavaAndReplicasFollowInOrder() {
         SplittableRandom random = new SplittableRandom(1);
         for (int nodes : new int[] {2, 3, 12, 200}) {
             Placement placement = jump(nodes);
@@ -57,7 +57,7 @@ class JumpRuleTest {
     }
 
     @Test
-    void twoNodesOfOneNumberAreRefused() {
+    void rejectsDuplicateOrder() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> jump(2).plus(Node.of("a").withAttribute(Listing.ORDER, "1")))
                 .withMessageContaining("both have 1");

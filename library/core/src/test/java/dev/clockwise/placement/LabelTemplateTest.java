@@ -40,7 +40,7 @@ class LabelTemplateTest {
         "ж{id}ж{i},       a,     2,  жaж2",
         "{id}{i},         a,     2147483647, a2147483647"
     })
-    void texts(String template, String id, int index, String expected) {
+    void expandsPlaceholders(String template, String id, int index, String expected) {
         assertThat(new String(label(template, id, index), StandardCharsets.UTF_8))
                 .isEqualTo(expected);
         assertThat(display(template, id, index)).isEqualTo(expected);
@@ -49,7 +49,7 @@ class LabelTemplateTest {
 
     @ParameterizedTest
     @CsvSource({"0, 6100000000", "1, 6101000000", "255, 61ff000000", "256, 6100010000", "2147483647, 61ffffff7f"})
-    void littleEndianNumbers(int index, String hex) {
+    void encodesIndexAsLittleEndian(int index, String hex) {
         assertThat(HexFormat.of().formatHex(label("{id}{i:le32}", "a", index))).isEqualTo(hex);
     }
 
@@ -93,7 +93,7 @@ class LabelTemplateTest {
     }
 
     @Test
-    void whatIsNotPrintableIsShownInHex() {
+    void unprintableBytesAreDisplayedInHex() {
         assertThat(display("{id}{i:le32}", "cache\\1", 258)).isEqualTo("cache\\x5c1\\x02\\x01\\x00\\x00");
         assertThat(display("{id}#{i}", "a\nb", 1)).isEqualTo("a\\x0ab#1");
         assertThat(display("{id}#{i}", "é\0", 1)).isEqualTo("\\xc3\\xa9\\x00#1");
@@ -101,18 +101,18 @@ class LabelTemplateTest {
     }
 
     @Test
-    void aTemplateNamesTheNode() {
+    void templateRequiresNodePlaceholder() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse("node-{i}"))
-                .withMessage("label must hold {id}, or all nodes have the same points (was \"node-{i}\"): write for"
-                        + " example {id}#{i}");
+                .withMessage("label must contain {id}, or all nodes would have the same points (was \"node-{i}\"):"
+                        + " write for example {id}#{i}");
         assertThatIllegalArgumentException().isThrownBy(() -> LabelTemplate.parse(""));
         assertThatIllegalArgumentException().isThrownBy(() -> LabelTemplate.parse("{{id}}"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{id}{j}", "{id}{}", "{id}{i:be32}", "{id}{i+2}", "{id}{ID}", "{id}{ i}"})
-    void unknownPlaceholders(String template) {
+    void rejectsUnknownPlaceholders(String template) {
         String placeholder = template.substring(4);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse(template))
@@ -123,12 +123,12 @@ class LabelTemplateTest {
     }
 
     @Test
-    void aNodeTakesTheFirstAlternativeThatItCan() {
+    void nodeUsesFirstMatchingAlternative() {
         LabelTemplate label = LabelTemplate.firstOf("{name}-{i}", "{unix}:-{i}", "{server:short}-{i}");
         assertThat(label).hasToString("{name}-{i} or {unix}:-{i} or {server:short}-{i}");
         assertThat(label.alternatives()).containsExactly("{name}-{i}", "{unix}:-{i}", "{server:short}-{i}");
         assertThat(label.attributes()).containsExactly("name", "server");
-        assertThat(label.canLack()).isFalse();
+        assertThat(label.canRejectNode()).isFalse();
         LabelTemplate.Speller speller = label.speller(Topology.of());
         assertThat(speller.display(Node.of("a").withAttribute("name", "x"), 7)).isEqualTo("x-7");
         assertThat(speller.display(Node.of("/run/a"), 7)).isEqualTo("/run/a:-7");
@@ -137,34 +137,34 @@ class LabelTemplateTest {
 
     /** Fingerprints cover the text, so it must not be that of other alternatives. */
     @Test
-    void alternativesAreToldByTheirText() {
+    void alternativesMustHaveUnambiguousText() {
         assertThat(LabelTemplate.parse("{id} or {i}").alternatives()).containsExactly("{id} or {i}");
         assertThat(LabelTemplate.firstOf("{name}", "{id} or {i}").alternatives())
                 .containsExactly("{name}", "{id} or {i}");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse("{name} or {id}"))
-                .withMessageStartingWith("label must not hold \" or \" where it asks for what a node may lack");
+                .withMessageStartingWith("label must not contain \" or \" together with an optional placeholder");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.firstOf("{name}", "{id} or {unix}"))
                 .withMessageContaining("would read as two alternatives");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.firstOf("{id}", "{i}{id}"))
-                .withMessageStartingWith("label must not have an alternative after one that every node can take");
+                .withMessageStartingWith("label must not have an alternative after one that matches every node");
         assertThatIllegalArgumentException()
                 .isThrownBy(LabelTemplate::firstOf)
-                .withMessageStartingWith("label must have an alternative");
+                .withMessageStartingWith("label must have at least one alternative");
     }
 
     @Test
-    void attributesAreThoseThatAreRead() {
+    void attributesListsThoseUsedByPlaceholders() {
         assertThat(LabelTemplate.parse("{id}{i}").attributes()).isEmpty();
         assertThat(LabelTemplate.parse("{index}-{host}").attributes()).containsExactly("order", "server", "socket");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse("{socket}-{i}")
                         .speller(Topology.of())
                         .display(Node.of("host"), 0))
-                .withMessage("node \"host\" has no {socket}, which the label \"{socket}-{i}\" asks for: give it the"
-                        + " attribute socket, which Java's InetSocketAddress.toString() gives, as in"
+                .withMessage("node \"host\" has no {socket}, which the label \"{socket}-{i}\" requires: give it the"
+                        + " attribute socket in the format of Java's InetSocketAddress.toString(), as in"
                         + " cache1.example.com/10.0.0.1:11211; nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
@@ -179,18 +179,18 @@ class LabelTemplateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{id}{", "{id}}", "}{id}", "{id}{{{"})
-    void loneBraces(String template) {
+    void rejectsUnmatchedBraces(String template) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse(template))
                 .withMessage(
-                        "label has a lone brace (was \"" + template + "\"): write {{ or }} where a brace is meant");
+                        "label has an unmatched brace (was \"" + template + "\"): write {{ or }} for a literal brace");
     }
 
     @Test
     void halfOfASurrogatePairIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse("{id}\ud83d"))
-                .withMessage("label must be well-formed Unicode (one with half of a surrogate pair was given)");
+                .withMessage("label must be well-formed Unicode (it contains an unpaired surrogate)");
         assertThat(LabelTemplate.parse("{id}\ud83d\ude00")).hasToString("{id}\ud83d\ude00");
     }
 }

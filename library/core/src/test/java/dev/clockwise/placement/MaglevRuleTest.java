@@ -38,7 +38,7 @@ class MaglevRuleTest {
      * Turns: a 1, c 0; a 6 (0 is taken), b 4, c 5 (6 is); a 3 (5 and 4 are), c 2 (4 and 3 are).
      */
     @Test
-    void aTableWorkedOutByHand() {
+    void matchesHandComputedTable() {
         assertThat(List.of(MaglevTable.offset("a", 7), MaglevTable.offset("b", 7), MaglevTable.offset("c", 7)))
                 .containsExactly(1, 4, 0);
         assertThat(List.of(MaglevTable.skip("a", 7), MaglevTable.skip("b", 7), MaglevTable.skip("c", 7)))
@@ -49,7 +49,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void ownersAndListsAreThoseOfTheOracle() {
+    void ownersAndListsMatchOracle() {
         Property.check("owners and lists are those of the oracle", 60, random -> {
             Space[] spaces = {Space.BITS_64, Space.modulus(50), Space.bits(128), Space.parse("18446744073709551629")};
             int[] tables = {211, 251, 509};
@@ -68,7 +68,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void theDefaultTableIsThatOfTheOracle() {
+    void defaultTableMatchesOracle() {
         List<Node> nodes = List.of(
                 Node.of("a"), Node.of("b").withWeight("2.5"), Node.of("c").withWeight("0.1"));
         ResidueTable table = (ResidueTable)
@@ -93,7 +93,7 @@ class MaglevRuleTest {
         "4194302, 4194301",
         "2147483647, 4194301"
     })
-    void aTableIsAPrime(int table, int nearest) {
+    void tableSizeMustBePrime(int table, int nearest) {
         if (table == nearest) {
             assertThat(MaglevRule.ofTable(table).table()).isEqualTo(table);
             return;
@@ -119,8 +119,9 @@ class MaglevRuleTest {
     @Test
     void moreNodesThanEntriesAreRefused() {
         Topology topology = Topology.of(MaglevRule.ofTable(5), nodes(6));
-        String message = "nodes must be at most the entries of maglev's table (was 6, entries 5): take a larger prime,"
-                + " at least 100 × the nodes; nothing was built";
+        String message =
+                "the node count must not exceed the maglev table size (was 6, table size 5): use a larger prime,"
+                        + " at least 100 × the node count; nothing was built";
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology))
                 .withMessage(message);
@@ -132,7 +133,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void twoBytesAnEntryThreeWithManyNodes() {
+    void usesTwoBytesPerEntryOrThreeWithManyNodes() {
         assertThat(Placement.of(Topology.of(MaglevRule.NATIVE, nodes(10))).footprint())
                 .isEqualTo(new Footprint(65_537, 131_096));
         Topology many = Topology.of(MaglevRule.ofTable(65_539), nodes(65_538));
@@ -221,7 +222,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void inWords() {
+    void hasExpectedCanonicalText() {
         assertThat(MaglevRule.NATIVE.type()).isEqualTo("maglev");
         assertThat(MaglevRule.NATIVE.canonical()).containsExactly("key-hash=xxh3_64[0:8:big] mod 2^64", "table=65537");
         assertThat(MaglevRule.NATIVE.allOptions()).isEqualTo(MaglevRule.NATIVE.canonical());

@@ -21,13 +21,13 @@ class MaglevTableTest {
      * taken); B0 1 (0 and 4 are), B1 2, B2 5; B0 6 (5 and 2 are).
      */
     @Test
-    void theTableOfThePaper() {
+    void matchesPaperExample() {
         assertThat(table(new int[] {3, 0, 3}, new int[] {4, 2, 1}, 1, 1, 1)).containsExactly(1, 0, 1, 0, 2, 2, 0);
     }
 
     /** The same without B1; B2 is number 1 here. Turns: B0 3, B2 4; B0 0, B2 5; B0 1, B2 6; B0 2. */
     @Test
-    void theTableOfThePaperAfterRemovalOfB1() {
+    void matchesPaperExampleAfterRemovingB1() {
         assertThat(table(new int[] {3, 3}, new int[] {4, 1}, 1, 1)).containsExactly(0, 0, 0, 0, 1, 1, 1);
     }
 
@@ -45,7 +45,7 @@ class MaglevTableTest {
      * B0 3; B0 0, B1 2; B0 4, B1 6, B2 5 (3 and 4 are taken); B0 1.
      */
     @Test
-    void threeWeights() {
+    void threeDifferentWeightsGiveExpectedTable() {
         assertThat(table(new int[] {3, 0, 3}, new int[] {4, 2, 1}, 3, 2, 1)).containsExactly(0, 0, 1, 0, 0, 2, 1);
     }
 
@@ -63,12 +63,12 @@ class MaglevTableTest {
 
     /** All nodes prefer 5 1 4 0 3 6 2, and take them in turn. */
     @Test
-    void oneOrderForAll() {
+    void identicalPermutationsStillFillTheTable() {
         assertThat(table(new int[] {5, 5, 5}, new int[] {3, 3, 3}, 1, 1, 1)).containsExactly(0, 1, 0, 1, 2, 0, 2);
     }
 
     @Test
-    void anyOrdersAndWeightsAreDraftedAsByThePaper() {
+    void matchesPaperAlgorithmForRandomInputs() {
         int[] primes = {2, 3, 5, 7, 11, 13, 53, 101, 251};
         Property.check("any orders and weights are drafted as by the paper", 300, random -> {
             int entries = primes[random.nextInt(primes.length)];
@@ -102,13 +102,13 @@ class MaglevTableTest {
 
     /** By rounds t, as many turns as ⌊t·w/greatest⌋. */
     @Test
-    void turnsAreAsManyAsWeightsAllow() {
+    void turnCountsFollowWeights() {
         Property.check("turns are as many as weights allow", 100, random -> {
             int nodes = 1 + random.nextInt(12);
             long[] weights = weights(random, nodes);
             BigInteger greatest =
                     BigInteger.valueOf(Arrays.stream(weights).max().orElseThrow());
-            WeightedTurns turns = new WeightedTurns(weights, 200);
+            WeightedRoundRobin turns = new WeightedRoundRobin(weights, 200);
             int asked = 0;
             for (int round = 1; asked < 200; round++) {
                 for (int node = 0; node < nodes && asked < 200; node++) {
@@ -126,7 +126,7 @@ class MaglevTableTest {
     }
 
     @Test
-    void ordersVisitEveryEntryOnce() {
+    void permutationsVisitEveryEntryOnce() {
         for (String id : List.of("a", "node-1", "é", "10.0.0.1:11211")) {
             boolean[] visited = new boolean[251];
             int offset = MaglevTable.offset(id, 251);

@@ -34,7 +34,7 @@ class MaglevVectorsTest {
     }
 
     @Test
-    void theFormat() {
+    void vectorFileHasExpectedFormat() {
         assertThat(VECTORS.members())
                 .containsEntry("format", "clockwise-maglev")
                 .containsEntry("version", 1L);
@@ -46,7 +46,7 @@ class MaglevVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void orders(Object vector) {
+    void permutationsMatchVectors(Object vector) {
         String id = Json.text(vector, "id");
         byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
         int table = number(vector, "table");
@@ -62,7 +62,7 @@ class MaglevVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void tables(Object vector) {
+    void tablesMatchVectors(Object vector) {
         Placement placement = placement(vector);
         int table = number(vector, "table");
         List<String> owners = IntStream.range(0, table)
@@ -94,7 +94,7 @@ class MaglevVectorsTest {
 
     /** Each row of the worked example in the text is the first table of the vectors. */
     @Test
-    void theWorkedExampleIsThatOfTheVectors() {
+    void workedExampleMatchesVectors() {
         Object vector = VECTORS.list("tables").findFirst().orElseThrow();
         assertThat(Json.text(vector, "name")).isEqualTo("worked example");
         Placement placement = placement(vector);

@@ -51,7 +51,7 @@ class ModuloRuleTest {
     }
 
     @Test
-    void ownersAreThoseOfARepeatedList() {
+    void ownersMatchListRepeatedByWeight() {
         Property.check("owners are those of a repeated list", 60, random -> {
             Space[] spaces = {Space.BITS_64, Space.modulus(50), Space.bits(128), Space.parse("18446744073709551629")};
             PositionHash hash = PositionHash.of(
@@ -67,7 +67,7 @@ class ModuloRuleTest {
     }
 
     @Test
-    void aListGoesOnInTheOrderOfIds() {
+    void preferenceListContinuesInIdOrder() {
         Placement modulo = modulo(
                 Node.of("a").withZone("x"),
                 Node.of("b").withZone("x"),
@@ -84,11 +84,11 @@ class ModuloRuleTest {
         assertThat(explanation.rule()).isEqualTo("the node of its residue modulo 3");
         assertThat(explanation.walk())
                 .extracting(step -> step.node().id() + ": " + step.name() + " " + step.position())
-                .containsExactly("b: residue 2 null", "a: next in the order of ids null");
+                .containsExactly("b: residue 2 null", "a: next in id order null");
     }
 
     @Test
-    void aCellIsANode() {
+    void hasOneCellPerNode() {
         Placement modulo = modulo(Node.of("a").withWeight(2), Node.of("b").withWeight(0), Node.of("c"));
         Residues residues = (ResidueRuns) modulo.ownership();
         assertThat(residues.cells()).isEqualTo(2);
@@ -104,12 +104,12 @@ class ModuloRuleTest {
     }
 
     @Test
-    void oneWordANode() {
+    void usesEightBytesPerNode() {
         assertThat(Placement.modulo("a", "b", "c").footprint()).isEqualTo(new Footprint(3, 16 + 4 * 8));
     }
 
     @Test
-    void weightsOfOddProportionsAreRefused() {
+    void rejectsWeightsWhoseReducedSumOverflows() {
         Node[] nodes = new Node[11];
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = Node.of("n" + i).withWeight("999999999.99999999" + (i % 2 == 0 ? 9 : 7));
@@ -119,7 +119,7 @@ class ModuloRuleTest {
         assertThat(sum.bitLength()).isGreaterThan(63);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> modulo(nodes))
-                .withMessage("modulo repeats each node by its weight, at most 2^63 - 1 times in all (was " + sum
+                .withMessage("modulo repeats each node by its weight, at most 2^63 - 1 times in total (was " + sum
                         + " or more): use weights with simpler proportions; nothing was built");
         Node[] alike = nodes.clone();
         for (int i = 0; i < alike.length; i++) {
@@ -129,7 +129,7 @@ class ModuloRuleTest {
     }
 
     @Test
-    void inWords() {
+    void hasExpectedCanonicalText() {
         assertThat(ModuloRule.NATIVE.type()).isEqualTo("modulo");
         assertThat(ModuloRule.NATIVE.canonical()).containsExactly("key-hash=xxh3_64[0:8:big] mod 2^64");
         assertThat(ModuloRule.NATIVE.allOptions()).isEqualTo(ModuloRule.NATIVE.canonical());

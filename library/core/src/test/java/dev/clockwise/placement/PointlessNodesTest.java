@@ -18,7 +18,7 @@ class PointlessNodesTest {
 
     @ParameterizedTest
     @EnumSource
-    void comeLastInLists(Boundary boundary) {
+    void nodesWithoutPointsComeLastInLists(Boundary boundary) {
         Placement placement = Placement.of(Topology.of(
                 rule(boundary),
                 List.of(
@@ -38,11 +38,11 @@ class PointlessNodesTest {
 
     @ParameterizedTest
     @EnumSource
-    void cannotMakeARingAlone(Boundary boundary) {
+    void rejectsRingWithoutAnyPoints(Boundary boundary) {
         List<Node> nodes = List.of(LIGHT, Node.of("b").withWeight("0.01"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(Topology.of(rule(boundary), nodes)))
-                .withMessageContaining("a ring must have a point")
+                .withMessageContaining("a ring must have at least one point")
                 .withMessageEndingWith("nothing was built");
         Placement one = Placement.of(Topology.of(rule(boundary), List.of(LIGHT)));
         assertThat(one.owners("key", 2)).containsExactly(LIGHT);

@@ -78,7 +78,7 @@ class RendezvousSpreadTest {
     }
 
     @Test
-    void slotsFollowChance() {
+    void slotCountsMatchRandomDistribution() {
         assertUniform(IntStream.range(0, SEEDS)
                 .mapToObj(seed -> slots(14, nodes(seed, 10)))
                 .mapToDouble(each -> gTest(each, slotCounts(each)))
@@ -110,7 +110,7 @@ class RendezvousSpreadTest {
     }
 
     @Test
-    void heirsOfALeaverFollowChance() {
+    void removedNodesSlotsAreSpreadRandomly() {
         assertUniform(IntStream.range(0, SEEDS)
                 .mapToDouble(seed -> {
                     Partition slots = (Partition) slots(14, nodes(seed, 6)).ownership();
@@ -137,7 +137,7 @@ class RendezvousSpreadTest {
     }
 
     @Test
-    void oneNodeOfAThousandMillionthOfTheWeightStillCounts() {
+    void tinyWeightStillGetsAShare() {
         // Half of all positions go to a node of weight 10^9, half to 10^3 nodes of weight 10^6.
         List<Node> nodes = new ArrayList<>(nodes(1, 1_000));
         nodes.replaceAll(node -> node.withWeight(1_000_000));
@@ -161,7 +161,7 @@ class RendezvousSpreadTest {
     /** Ten nodes in 128 KB: at most 1.02 on average over seeds; no slot moves but to the joiner. */
     @Test
     @Tag("exhaustive")
-    void tenNodesInTwoToTheSixteenSlots() {
+    void tenNodesAreBalancedOver65536Slots() {
         double[] most = new double[SEEDS];
         for (int seed = 0; seed < SEEDS; seed++) {
             Placement placement = slots(16, nodes(seed, 10));

@@ -25,7 +25,7 @@ class RingOracleTest {
 
     @ParameterizedTest
     @EnumSource
-    void ownersAndListsAreThoseOfAScan(SampleRing ring) {
+    void ownersAndListsMatchLinearScan(SampleRing ring) {
         Property.check("owners and lists are those of a scan: " + ring, 8, random -> {
             Topology topology = topology(ring, random);
             Placement placement = Placement.of(topology);
@@ -63,7 +63,7 @@ class RingOracleTest {
                 "NO_WRAP_12",
                 "NO_WRAP_GIVEN"
             })
-    void everyPositionOfASmallSpace(SampleRing ring) {
+    void matchesOracleAtEveryPositionOfSmallSpace(SampleRing ring) {
         Property.check("every position of a small space: " + ring, 6, random -> {
             Topology topology = topology(ring, random);
             Placement placement = Placement.of(topology);
@@ -78,7 +78,7 @@ class RingOracleTest {
     }
 
     @Test
-    void theNativeRingHasAsManyPointsAsItSays() {
+    void nativeRingHasDeclaredPointCount() {
         List<Node> nodes = List.of(
                 Node.of("a"),
                 Node.of("b").withWeight("2.5"),
@@ -104,7 +104,7 @@ class RingOracleTest {
     }
 
     @Test
-    void aPointAtEveryEdgeOfAWideSpace() {
+    void handlesPointsAtEdgesOfWideSpace() {
         for (Boundary boundary : Boundary.values()) {
             RingRule rule = RingRule.of(PositionHash.of(dev.clockwise.hash.HashFunction.MD5, Space.bits(128)))
                     .withGivenPoints()

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RingRuleTest {
 
     @Test
-    void theNativeRingInWords() {
+    void nativeRingHasExpectedCanonicalText() {
         assertThat(RingRule.NATIVE.type()).isEqualTo("ring");
         assertThat(RingRule.NATIVE.canonical())
                 .containsExactly(
@@ -48,7 +48,7 @@ class RingRuleTest {
     }
 
     @Test
-    void givenPointsAloneMakeItTokens() {
+    void nativeRingWithExplicitPointsHasTypeTokens() {
         assertThat(RingRule.TOKENS.type()).isEqualTo("tokens");
         assertThat(RingRule.TOKENS.canonical())
                 .containsExactly(
@@ -62,7 +62,7 @@ class RingRuleTest {
     }
 
     @Test
-    void anyOtherRingOfGivenPointsIsNoTokens() {
+    void customizedRingWithExplicitPointsIsNotTokens() {
         assertThat(List.of(
                         RingRule.TOKENS.withSpace(Space.bits(63)),
                         RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64))
@@ -212,7 +212,7 @@ class RingRuleTest {
 
     /** Labels are not used where points are given, so they make no difference there. */
     @Test
-    void givenPointsKnowNoLabels() {
+    void explicitPointsIgnoreLabelSettings() {
         assertThat(RingRule.NATIVE.withLabel("{id}/{i}").withGivenPoints()).isEqualTo(RingRule.TOKENS);
         assertThat(RingRule.NATIVE.withGivenPoints().withPoints(7).hasGivenPoints())
                 .isFalse();
@@ -238,11 +238,11 @@ class RingRuleTest {
             assertThat(Placement.of(most).footprint().points()).isEqualTo(1 << 20);
             assertRefused(
                     most.with(Node.of("b").withWeight("1.0125")),
-                    "a ring has at most 1048576 points (1048577 were asked for, about 35651618" + REMEDY);
+                    "a ring may have at most 1048576 points (1048577 were requested, about 35651618" + REMEDY);
         }
 
         @Test
-        void hugeWeightsAreCountedNotBuilt() {
+        void hugeWeightsAreRejectedBeforeBuilding() {
             Node[] nodes = new Node[40];
             for (int i = 0; i < nodes.length; i++) {
                 nodes[i] = Node.of("n" + i).withWeight(1_000_000_000);
@@ -251,8 +251,8 @@ class RingRuleTest {
                     RingRule.NATIVE.withPoints(RingRule.LARGEST_MAX_POINTS).withMaxPoints(RingRule.LARGEST_MAX_POINTS);
             assertRefused(
                     Topology.of(rule, List.of(nodes)),
-                    "a ring has at most 268435456 points (10737418240000000000 were asked for, about"
-                            + " 365072220160000000000" + REMEDY);
+                    "a ring may have at most 268435456 points (10737418240000000000 were requested,"
+                            + " about 365072220160000000000" + REMEDY);
         }
 
         @Test
@@ -262,7 +262,7 @@ class RingRuleTest {
                     .withMaxPoints(5);
             assertRefused(
                     Topology.of(rule, List.of(Node.of("a"), Node.of("b"))),
-                    "a ring has at most 5 points (6 were asked for, about 120" + REMEDY);
+                    "a ring may have at most 5 points (6 were requested, about 120" + REMEDY);
         }
 
         @Test
@@ -279,7 +279,7 @@ class RingRuleTest {
             RingRule rule = RingRule.TOKENS.withMaxPoints(1);
             assertRefused(
                     Topology.of(rule, List.of(Node.of("a").withPoints(List.of(Position.of(1), Position.of(2))))),
-                    "a ring has at most 1 points (2 were asked for, about 68" + REMEDY);
+                    "a ring may have at most 1 points (2 were requested, about 68" + REMEDY);
         }
     }
 
@@ -290,7 +290,7 @@ class RingRuleTest {
 
     /** One node of nearly all the weight beside one of nearly none. */
     @Test
-    void aHugeWeightBesideATinyOne() {
+    void handlesHugeAndTinyWeightTogether() {
         Node tiny = Node.of("tiny").withWeight("0.000000001");
         Placement ring = Placement.ring(Node.of("huge").withWeight(1_000), tiny);
         assertThat(ring.footprint().points()).isEqualTo(160_001);
@@ -305,15 +305,15 @@ class RingRuleTest {
         private final RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100));
 
         @Test
-        void mustBeThere() {
+        void activeNodeMustHavePoints() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Placement.of(Topology.of(rule, List.of(Node.of("a")))))
-                    .withMessage("node \"a\" has no points in a ring of given points: give it points, or weight 0;"
-                            + " nothing was built");
+                    .withMessage("node \"a\" has no points, but this ring requires explicit points: give it points,"
+                            + " or weight 0; nothing was built");
         }
 
         @Test
-        void mustLieInTheSpace() {
+        void pointsMustBeWithinSpace() {
             Node node = Node.of("a").withPoints(List.of(Position.of(99), Position.of(100)));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Placement.of(Topology.of(rule, List.of(node))))
@@ -321,7 +321,7 @@ class RingRuleTest {
         }
 
         @Test
-        void ofDrainedNodesAreNotAskedFor() {
+        void drainedNodeNeedsNoPoints() {
             Topology topology = Topology.of(
                     rule, List.of(Node.of("a").withWeight(0), Node.of("b").withPoints(List.of(Position.of(1)))));
             assertThat(Placement.of(topology).ownerAt(50).id()).isEqualTo("b");
@@ -341,7 +341,7 @@ class RingRuleTest {
     }
 
     @Test
-    void refusals() {
+    void rejectsInvalidOptions() {
         assertRefused(() -> RingRule.NATIVE.withPoints(0), "points must be from 1 to 268435456 (was 0)");
         assertRefused(() -> RingRule.NATIVE.withMaxPoints(0), "maxPoints must be from 1 to 268435456 (was 0)");
         assertRefused(
@@ -349,15 +349,15 @@ class RingRuleTest {
                 "maxPoints must be from 1 to 268435456 (was 268435457)");
         assertRefused(
                 () -> RingRule.NATIVE.withPointsPerLabel(2),
-                "pointsPerLabel must be from 1 to 1, as many cuts of 8 bytes as a digest of xxh3_64 has (was 2)");
+                "pointsPerLabel must be from 1 to 1, the number of 8-byte cuts in a digest of xxh3_64 (was 2)");
         assertRefused(
                 () -> RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(3), Space.BITS_64))
                         .withPointsPerLabel(6),
-                "pointsPerLabel must be from 1 to 5, as many cuts of 3 bytes as a digest of md5 has (was 6)");
+                "pointsPerLabel must be from 1 to 5, the number of 3-byte cuts in a digest of md5 (was 6)");
         assertRefused(
                 () -> RingRule.NATIVE.withLabel("{id}"),
-                "points must be at most pointsPerLabel (1) where the label \"{id}\" has no {i}, or a node's points"
-                        + " coincide (was 160)");
+                "points must be at most pointsPerLabel (1) if the label \"{id}\" has no {i}, or a node's"
+                        + " points would coincide (was 160)");
         assertRefused(
                 () -> RingRule.of(PositionHash.of(HashFunction.CRC32, DigestCut.first(5), Space.BITS_64)),
                 "digest cut must lie within the 4 bytes of crc32 (was offset 0, bytes 5)");
@@ -373,7 +373,7 @@ class RingRuleTest {
     }
 
     @Test
-    void labelsWithoutNumbersGiveOnePlaceOnly() {
+    void unnumberedLabelAllowsOnlyOneDigest() {
         RingRule rule = RingRule.NATIVE.withPoints(1).withLabel("{id}");
         assertThat(Placement.of(Topology.of(rule, List.of(Node.of("a"), Node.of("b"))))
                         .footprint()
@@ -382,8 +382,7 @@ class RingRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         rule.footprint(Topology.of(rule, List.of(Node.of("a").withWeight(3), Node.of("b")))))
-                .withMessage(
-                        "node \"a\" would have 3 points in one place, for the label \"{id}\" has no {i}: number the"
-                                + " labels, or lower its weight; nothing was built");
+                .withMessage("node \"a\" would have 3 points at the same position, because the label \"{id}\""
+                        + " has no {i}: number the labels, or lower its weight; nothing was built");
     }
 }

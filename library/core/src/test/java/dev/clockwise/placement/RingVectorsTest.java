@@ -36,7 +36,7 @@ class RingVectorsTest {
     }
 
     @Test
-    void theFormat() {
+    void vectorFileHasExpectedFormat() {
         assertThat(VECTORS.members()).containsEntry("format", "clockwise-ring").containsEntry("version", 1L);
     }
 
@@ -46,7 +46,7 @@ class RingVectorsTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void keyPositions(Object vector) {
+    void keyPositionsMatchVectors(Object vector) {
         byte[] key = bytes(vector, "keyHex");
         assertThat(PositionHash.NATIVE.position(key, 0, key.length)).isEqualTo(position(Json.text(vector, "position")));
     }
@@ -57,7 +57,7 @@ class RingVectorsTest {
 
     @ParameterizedTest
     @MethodSource("labels")
-    void labelsAndTheirPositions(Object vector) {
+    void labelPositionsMatchVectors(Object vector) {
         byte[] label = RingRule.NATIVE
                 .label()
                 .speller(Topology.of())
@@ -74,7 +74,7 @@ class RingVectorsTest {
     /** Beside a node of weight 1, because a node that is alone needs no points. */
     @ParameterizedTest
     @MethodSource("pointCounts")
-    void pointCounts(Object vector) {
+    void pointCountsMatchVectors(Object vector) {
         int points = number(vector, "points");
         Node node = Node.of("a").withWeight(Json.text(vector, "weight"));
         Topology topology = Topology.of(RingRule.ofPoints(points), List.of(node, Node.of("b")));
@@ -83,7 +83,7 @@ class RingVectorsTest {
     }
 
     @Test
-    void theOrderOfIds() {
+    void idOrderMatchesVectors() {
         List<String> ids = new ArrayList<>();
         VECTORS.list("idOrder").forEach(id -> ids.add((String) id));
         assertThat(ids).hasSize(14).isSortedAccordingTo(Node.ID_ORDER);
@@ -95,7 +95,7 @@ class RingVectorsTest {
 
     @ParameterizedTest
     @MethodSource("rings")
-    void rings(Object vector) {
+    void ringsMatchVectors(Object vector) {
         RingRule rule = RingRule.ofPoints(number(vector, "points"));
         Topology topology = Topology.of(rule, nodes(vector));
         List<String> points = points(rule, topology);
@@ -126,7 +126,7 @@ class RingVectorsTest {
     }
 
     @Test
-    void ties() {
+    void tiesMatchVectors() {
         Object vector = Json.member(VECTORS.members(), "ties", Map.class);
         List<Node> nodes = Json.list(vector, "nodes").stream()
                 .map(node -> Node.of(Json.text(node, "id"))
@@ -156,7 +156,7 @@ class RingVectorsTest {
 
     /** Each row of the worked example in the text is the first ring of the vectors. */
     @Test
-    void theWorkedExampleIsThatOfTheVectors() {
+    void workedExampleMatchesVectors() {
         Object vector = VECTORS.list("rings").findFirst().orElseThrow();
         assertThat(Json.text(vector, "name")).isEqualTo("worked example");
         for (Object point : Json.list(vector, "sortedPoints")) {

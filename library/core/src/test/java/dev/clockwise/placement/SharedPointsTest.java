@@ -152,7 +152,7 @@ class SharedPointsTest {
     }
 
     @Test
-    void aWalkDownMeetsTheLosersOfEachPoint() {
+    void descendingWalkVisitsTieLosers() {
         Placement ring = ring(
                 Boundary.AT_OR_BEFORE, Tie.LOWEST_ID, node("a", 50), node("b", 50), node("c", 40, 50), node("d", 40));
         assertThat(ring.explainAt(Position.of(3), 4).rule()).isEqualTo("the last point at or before it");
@@ -170,7 +170,7 @@ class SharedPointsTest {
     /** Walking from any position, every point of every node is met, in the order of points and ties. */
     @ParameterizedTest
     @EnumSource
-    void aWholeWalkMeetsEveryPoint(Boundary boundary) {
+    void fullWalkVisitsEveryPoint(Boundary boundary) {
         Property.check("a whole walk meets every point: " + boundary, 60, random -> {
             Tie tie = random.nextBoolean() ? Tie.LOWEST_ID : Tie.HIGHEST_ID;
             Placement ring = ring(boundary, tie, crowd(random));
@@ -220,7 +220,7 @@ class SharedPointsTest {
 
     /** 50 modulo 3 is 2, modulo 2 is 0: c owns the point, and when it leaves, a does. */
     @Test
-    void thePositionModuloTheNumberOfPointsOwns() {
+    void byPositionTieUsesPositionModuloPointCount() {
         Placement ring = ring(
                 Boundary.AT_OR_AFTER, Tie.BY_POSITION, node("b", 50, 60), node("c", 50), node("a", 50), node("d", 60));
         assertThat(ring.ownerAt(50).id()).isEqualTo("c");

@@ -89,7 +89,7 @@ class ShortListsTest {
     }
 
     @Test
-    void ofSlots() {
+    void slotListsMatchReference() {
         List<PlacementRule> rules = List.of(
                 SlotsRule.ofBits(3), SlotsRule.ofBits(3).withCapacity(BigDecimal.ONE), SlotTableRule.ofSlots(7));
         Property.check("lists of slots are the plain ones", 60, random -> {
@@ -104,7 +104,7 @@ class ShortListsTest {
     }
 
     @Test
-    void ofRendezvous() {
+    void rendezvousListsMatchReference() {
         Property.check("lists of rendezvous are the plain ones", 60, random -> {
             List<Node> nodes = nodes(random);
             Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes));
@@ -115,7 +115,7 @@ class ShortListsTest {
     }
 
     @Test
-    void ofJump() {
+    void jumpListsMatchReference() {
         Property.check("lists of jump are the plain ones", 60, random -> {
             List<Node> listed = new ArrayList<>();
             nodes(random)
@@ -159,7 +159,7 @@ class ShortListsTest {
     }
 
     @Test
-    void theListsOfReplicasAreCountedAndCapped() {
+    void listCacheIsBoundedAndIncludedInFootprint() {
         List<Node> nodes =
                 IntStream.range(0, 10).mapToObj(i -> Node.of("n" + i)).toList();
         assertThat(bytesOfLists(Topology.of(SlotsRule.NATIVE, nodes), 3)).isEqualTo(Footprint.array(2 << 16, 2));

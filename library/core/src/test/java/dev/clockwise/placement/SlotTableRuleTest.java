@@ -52,7 +52,7 @@ class SlotTableRuleTest {
     }
 
     @Test
-    void everySlotBelongsToItsClaimantOrElseToWhoRanksFirst() {
+    void slotBelongsToClaimantOrHighestRankedNode() {
         SlotTableRule rule = SlotTableRule.ofSlots(60);
         Topologies topologies =
                 Topologies.of(rule).withDisjointPoints(rule.spaceOfGivenPoints().orElseThrow());
@@ -70,7 +70,7 @@ class SlotTableRuleTest {
     }
 
     @Test
-    void theSlotsOfRedisCluster() {
+    void matchesRedisClusterSlots() {
         Topology topology = Topology.of(
                 SlotTableRule.REDIS_CLUSTER,
                 List.of(
@@ -113,9 +113,8 @@ class SlotTableRuleTest {
         Topology topology = table(8, claiming("a", 1, 2, 3), claiming("b", 4, 5), claiming("c", 5, 3));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology))
-                .withMessage(
-                        "slot 3 must belong to one node (was claimed by \"a\" and \"c\"): take it from one of them;"
-                                + " nothing was built");
+                .withMessage("slot 3 must belong to one node (was claimed by \"a\" and \"c\"): remove it from"
+                        + " one of them; nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology.rule().footprint(topology))
                 .withMessageStartingWith("slot 3 must belong to one node");
@@ -125,9 +124,8 @@ class SlotTableRuleTest {
 
     @Test
     void aSlotBeyondTheTableIsRefused() {
-        String message =
-                "slots of node \"a\" must be below 8 (was %s): take it from the node, or choose a larger table;"
-                        + " nothing was built";
+        String message = "slots of node \"a\" must be below 8 (was %s): remove it from the node, or choose a"
+                + " larger table; nothing was built";
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(table(8, claiming("a", 7, 8))))
                 .withMessage(message, 8);
@@ -157,9 +155,9 @@ class SlotTableRuleTest {
         PositionHash byteHash = PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(257));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SlotTableRule(byteHash))
-                .withMessage(
-                        "slots of a table must be at most the 256 values of its hash, or no key would reach some (was"
-                                + " 257 slots of md5[0:1:big] mod 257): choose fewer slots, or more bytes of a digest");
+                .withMessage("slots of a table must be at most the 256 values of its hash, or some slots"
+                        + " would be unreachable (was 257 slots of md5[0:1:big] mod 257): choose fewer"
+                        + " slots, or more bytes of a digest");
     }
 
     @Test

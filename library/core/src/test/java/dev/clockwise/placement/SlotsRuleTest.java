@@ -47,7 +47,7 @@ class SlotsRuleTest {
     }
 
     @Test
-    void aPatchedTableIsThatBuiltAfresh() {
+    void patchedTableEqualsRebuiltTable() {
         Property.check("a patched table is that built afresh", 60, random -> {
             SlotsRule rule = random.nextInt(4) == 0
                     ? SlotsRule.ofBits(7).withCapacity(new BigDecimal("1.1"))
@@ -89,7 +89,7 @@ class SlotsRuleTest {
 
     /** With a capacity of 1 and as many slots as weights ask for, all shares are ideal. */
     @Test
-    void aCapacityOfOneIsPerfectWhereItCanBe() {
+    void capacityOneGivesBestPossibleBalance() {
         List<Node> nodes =
                 List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c").withWeight(5));
         Placement placement = Placement.of(Topology.of(SlotsRule.ofBits(8).withCapacity(BigDecimal.ONE), nodes));
@@ -99,12 +99,12 @@ class SlotsRuleTest {
 
     /** Deferred acceptance is stable: no slot and node would both rather have each other. */
     @Test
-    void noSlotAndNodeWouldRatherHaveEachOther() {
+    void capacityAssignmentIsAStableMatching() {
         Property.check("no slot and node would rather have each other", 40, random -> {
             SlotsRule rule = SlotsRule.ofBits(7).withCapacity(BigDecimal.valueOf(100 + random.nextInt(30), 2));
             Placement placement = Placement.of(Topologies.of(rule).next(random, 2));
             Partition slots = (Partition) placement.ownership();
-            Scores scores = new Scores(new ActiveNodes(placement.topology()));
+            RendezvousScores scores = new RendezvousScores(new ActiveNodes(placement.topology()));
             int nodes = slots.nodes().size();
             long[] leastDraw = new long[nodes];
             int[] loads = new int[nodes];
@@ -144,7 +144,7 @@ class SlotsRuleTest {
     }
 
     @Test
-    void refusals() {
+    void rejectsInvalidOptions() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.ofBits(0))
                 .withMessage("bits of slots must be from 1 to 24 (was 0)");
@@ -166,7 +166,7 @@ class SlotsRuleTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> SlotsRule.NATIVE.withCapacity(new BigDecimal(capacity)))
                     .withMessage("capacity of slots must be from 1 to 1000000 with at most 9 decimals (was " + capacity
-                            + "): below 1 some slot would find no node");
+                            + "): a capacity below 1 would leave slots unassigned");
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RendezvousRule(PositionHash.of(HashFunction.MD5, Space.bits(127))))
@@ -174,13 +174,13 @@ class SlotsRuleTest {
     }
 
     @Test
-    void moreNodesThanATableTellsApart() {
+    void rejectsTooManyNodes() {
         List<Node> nodes =
                 IntStream.range(0, 65_536).mapToObj(i -> Node.of("n" + i)).toList();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(Topology.of(SlotsRule.ofBits(4), nodes)))
-                .withMessage("a table of slots holds at most 65535 nodes (was 65536): divide the topology; nothing"
-                        + " was built");
+                .withMessage(
+                        "a slot table supports at most 65535 nodes (was 65536): split the topology; nothing was built");
         assertThat(Placement.of(Topology.of(SlotsRule.ofBits(4), nodes.subList(0, 65_535)))
                         .owner("user:42")
                         .isNone())
@@ -188,7 +188,7 @@ class SlotsRuleTest {
     }
 
     @Test
-    void equality() {
+    void equalityCoversAllOptions() {
         SlotsRule capped = SlotsRule.NATIVE.withCapacity(new BigDecimal("1.020"));
         assertThat(capped)
                 .isEqualTo(SlotsRule.NATIVE.withCapacity(new BigDecimal("1.02")))

@@ -31,7 +31,7 @@ class SlotsVectorsTest {
     private static final Vectors VECTORS = Vectors.of("slots-v1");
 
     @Test
-    void theFormat() {
+    void vectorFileHasExpectedFormat() {
         assertThat(VECTORS.members()).containsEntry("format", "clockwise-slots").containsEntry("version", 1L);
     }
 
@@ -41,9 +41,10 @@ class SlotsVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void draws(Object vector) {
+    void drawsMatchVectors(Object vector) {
         Node node = Node.of(Json.text(vector, "id"));
-        Scores scores = new Scores(new ActiveNodes(Topology.of(RendezvousRule.NATIVE, List.of(node))));
+        RendezvousScores scores =
+                new RendezvousScores(new ActiveNodes(Topology.of(RendezvousRule.NATIVE, List.of(node))));
         assertThat(scores.draw(word(vector, "number"), 0)).isEqualTo(word(vector, "draw"));
         assertThat(scores.draw(word(vector, "seed"), 0))
                 .as("the draw of state 0")
@@ -56,7 +57,7 @@ class SlotsVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void logarithms(Object vector) {
+    void logarithmsMatchVectors(Object vector) {
         assertThat(Log2.negated(word(vector, "x"))).isEqualTo(Json.member(vector, "log", Long.class));
     }
 
@@ -66,7 +67,7 @@ class SlotsVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void rendezvous(Object vector) {
+    void rendezvousMatchesVectors(Object vector) {
         Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes(vector)));
         for (Object lookup : Json.list(vector, "lookups")) {
             List<?> list = Json.list(lookup, "list");
@@ -81,7 +82,7 @@ class SlotsVectorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void slots(Object vector) {
+    void slotsMatchVectors(Object vector) {
         int bits = number(vector, "bits");
         Object capacity = ((Map<?, ?>) vector).get("capacity");
         PlacementRule rule = capacity == null

@@ -56,7 +56,7 @@ class QuotasTest {
     }
 
     @Test
-    void nodesAndZonesHaveTheirPartsRoundedAndTheFewestPiecesMove() {
+    void roundsNodeAndZoneSharesWithFewestMoves() {
         Property.check("nodes and zones have their parts rounded and the fewest pieces move", 500, random -> {
             List<Node> nodes = nodes(random, random.nextBoolean() ? 5 : 30);
             int pieces = 1 + random.nextInt(random.nextBoolean() ? 12 : 400);
@@ -81,7 +81,7 @@ class QuotasTest {
 
     /** The oracle against every assignment there is. */
     @Test
-    void theFewestMovesAreTheFewestOfAllAssignments() {
+    void moveCountIsMinimalOverAllAssignments() {
         Property.check("the fewest moves are the fewest of all assignments", 60, random -> {
             List<Node> nodes = nodes(random, 4);
             int pieces = 1 + random.nextInt(nodes.size() == 4 ? 5 : 6);
@@ -109,7 +109,7 @@ class QuotasTest {
     }
 
     @Test
-    void theGreatestRemainderIsRaisedFirst() {
+    void largestRemainderIsRoundedUpFirst() {
         List<Node> nodes = List.of(
                 Node.of("a").withWeight("1.2"),
                 Node.of("b").withWeight("1.6"),
@@ -118,7 +118,7 @@ class QuotasTest {
     }
 
     @Test
-    void whoJoinsIsRaisedBeforeWhoCouldStay() {
+    void newNodeIsRoundedUpBeforeUnchangedNodes() {
         List<Node> nodes = List.of(
                 Node.of("a").withWeight("0.9"),
                 Node.of("b").withWeight("0.9"),

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SlotCopiesTest {
 
     private static final SlotTableRule RULE = SlotTableRule.ofSlots(4_096);
-    private static final SlotPlanner PLANNER = new SlotPlanner(RULE);
+    private static final SlotTablePlanner PLANNER = new SlotTablePlanner(RULE);
 
     private static Topology planned(int nodes, int zones, int copies) {
         List<Node> all = IntStream.range(0, nodes)

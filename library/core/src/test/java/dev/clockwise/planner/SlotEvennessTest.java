@@ -22,7 +22,7 @@ class SlotEvennessTest {
 
     @ParameterizedTest
     @CsvSource({"16384, 10, 1.0004", "16384, 100, 1.0010", "65536, 10, 1.0001", "65536, 100, 1.0010"})
-    void ofEqualNodesWithinOneSlot(int slots, int nodes, double most) {
+    void equalNodesDifferByAtMostOneSlot(int slots, int nodes, double most) {
         double[] ratios = ratios(slots, nodes, false);
         assertThat(ratios[0]).isEqualTo(ratios[SEEDS - 1]);
         assertThat(ratios[0]).isBetween(most - 0.0001, most);
@@ -31,8 +31,8 @@ class SlotEvennessTest {
     @ParameterizedTest
     @CsvSource({"16384, 1000, 1.0376", "65536, 1000, 1.0071"})
     @Tag("exhaustive")
-    void ofAThousandEqualNodes(int slots, int nodes, double most) {
-        ofEqualNodesWithinOneSlot(slots, nodes, most);
+    void thousandEqualNodesAreBalanced(int slots, int nodes, double most) {
+        equalNodesDifferByAtMostOneSlot(slots, nodes, most);
     }
 
     @ParameterizedTest
@@ -42,7 +42,7 @@ class SlotEvennessTest {
         "65536, 10, 1.0003, 1.0005, 1.0006",
         "65536, 100, 1.004, 1.007, 1.010"
     })
-    void ofWeightsFromHalfToFour(int slots, int nodes, double mean, double p95, double worst) {
+    void weightsFromHalfToFourAreBalanced(int slots, int nodes, double mean, double p95, double worst) {
         double[] ratios = ratios(slots, nodes, true);
         assertThat(Arrays.stream(ratios).average().orElseThrow()).isBetween(1.0, mean);
         assertThat(ratios[SEEDS * 95 / 100]).isLessThan(p95);
@@ -52,8 +52,8 @@ class SlotEvennessTest {
     @ParameterizedTest
     @CsvSource({"16384, 1000, 1.12, 1.17, 1.25", "65536, 1000, 1.031, 1.042, 1.060"})
     @Tag("exhaustive")
-    void ofAThousandWeightedNodes(int slots, int nodes, double mean, double p95, double worst) {
-        ofWeightsFromHalfToFour(slots, nodes, mean, p95, worst);
+    void thousandWeightedNodesAreBalanced(int slots, int nodes, double mean, double p95, double worst) {
+        weightsFromHalfToFourAreBalanced(slots, nodes, mean, p95, worst);
     }
 
     /** The greatest quota over its exact part for each seed, ascending. */

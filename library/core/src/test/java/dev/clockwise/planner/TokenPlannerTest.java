@@ -117,7 +117,7 @@ class TokenPlannerTest {
     @ParameterizedTest
     @ValueSource(ints = 80)
     @Tag("exhaustive")
-    void soDoChangesOfManyNodes(int size) {
+    void multiNodeChangesStayBalancedWithMinimalMovement(int size) {
         aThousandRandomChangesStayEvenAndMoveTheLeast(size);
     }
 
@@ -198,7 +198,7 @@ class TokenPlannerTest {
     }
 
     @Test
-    void oneNodeHasOneTokenAndNoneHasNone() {
+    void singleNodeGetsOneTokenAndEmptyRingGetsNone() {
         assertThat(change(EMPTY, EMPTY).nodes()).isEmpty();
         Topology one = change(EMPTY, wanted(Node.of("a"), Node.of("idle").withWeight(0)));
         assertThat(one.nodes()).extracting(node -> node.points().size()).containsExactly(1, 0);
@@ -272,7 +272,7 @@ class TokenPlannerTest {
 
     /** Points that no planner made: crowded ones, at both ends of the space too, shared ones, and far from even. */
     @Test
-    void pointsMadeByHandAreBroughtIntoTheBand() {
+    void manualPointsAreRebalancedWithinTolerance() {
         Property.check("rings made by hand", 40, random -> {
             Topology before = EMPTY;
             for (int i = 1 + random.nextInt(5); i > 0; i--) {
@@ -341,8 +341,8 @@ class TokenPlannerTest {
     void otherPlacementsAreRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PLANNER.plan(Topology.of(Node.of("a")), EMPTY))
-                .withMessage("tokens are planned for placements of type tokens (was ring): change the rule, or start"
-                        + " from a topology without nodes; nothing was planned");
+                .withMessage("tokens can be planned only for placements of type tokens (was ring): change the rule,"
+                        + " or start from a topology without nodes; nothing was planned");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PLANNER.plan(EMPTY, Topology.of(RingRule.RANGE, List.of())));
         assertThatIllegalArgumentException()

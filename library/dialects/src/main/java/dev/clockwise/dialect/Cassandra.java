@@ -9,7 +9,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 
-/** The partitioners of Apache Cassandra, whose nodes name their tokens. */
+/** Dialects for Apache Cassandra's partitioners. Each node lists its tokens explicitly. */
 final class Cassandra {
 
     private Cassandra() {}
@@ -19,8 +19,7 @@ final class Cassandra {
                 new Dialect(
                         "cassandra-murmur3",
                         "Apache Cassandra 4.1: Murmur3Partitioner, SimpleStrategy",
-                        "signed 64-bit tokens, which the nodes name; a key is the node's of the"
-                                + " first token at or after its own",
+                        "nodes list signed 64-bit tokens; a key belongs to the first token at or after its hash",
                         Proof.RUN,
                         List.of(),
                         List.of(),
@@ -28,7 +27,8 @@ final class Cassandra {
                 new Dialect(
                         "cassandra-random",
                         "Apache Cassandra 4.1: RandomPartitioner, SimpleStrategy",
-                        "the same with tokens from 0 to 2^127 - 1, the absolute value of MD5",
+                        "like cassandra-murmur3, but tokens range from 0 to 2^127 - 1 and keys use the"
+                                + " absolute value of MD5",
                         Proof.RUN,
                         List.of(),
                         List.of(),

@@ -4,75 +4,75 @@ import dev.clockwise.dialect.hash.DialectHashes;
 import java.util.Arrays;
 
 /**
- * Meta's furc_hash, which mcrouter calls Ch3: a walk down a tree of numbers by the bits of a hash, of its hash, and so
- * on. Stateless.
+ * Meta's furc_hash, which mcrouter calls Ch3. It selects a bucket by descending a binary tree, guided by a bit stream
+ * produced by repeatedly rehashing the key's hash. Stateless.
  */
 final class Ch3 {
 
-    private static final int TRIES = 32;
+    private static final int MAX_ATTEMPTS = 32;
 
-    /** How far the bits lie apart that decide at neighbouring depths. */
-    private static final int APART = 23;
+    /** The distance between the bits used at consecutive tree levels. */
+    private static final int BIT_STRIDE = 23;
 
     private Ch3() {}
 
     /**
-     * The number for a key, below {@code size}; 0 where all tries fail.
+     * Returns a key's bucket, or 0 if every attempt is out of range.
      *
      * @param hash MurmurHash64A of the key
-     * @param size how many numbers there are, from 1 to 2^32
+     * @param size the number of buckets, from 1 to 2^32
      */
-    static long number(long hash, long size) {
+    static long bucket(long hash, long size) {
         if (size < 2) {
             return 0;
         }
-        Bits bits = new Bits(hash);
+        BitStream bits = new BitStream(hash);
         int depth = Long.SIZE - Long.numberOfLeadingZeros(size - 1);
-        int at = depth;
-        for (int attempt = 0; attempt < TRIES; attempt++) {
-            while (bits.at(at) == 0) {
+        int bitIndex = depth;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            while (bits.bit(bitIndex) == 0) {
                 depth--;
-                at = depth;
+                bitIndex = depth;
                 if (depth == 0) {
                     return 0;
                 }
             }
-            at += APART;
-            long number = 1;
+            bitIndex += BIT_STRIDE;
+            long candidate = 1;
             for (int level = 1; level < depth; level++) {
-                number = (number << 1) | bits.at(at);
-                at += APART;
+                candidate = (candidate << 1) | bits.bit(bitIndex);
+                bitIndex += BIT_STRIDE;
             }
-            if (number < size) {
-                return number;
+            if (candidate < size) {
+                return candidate;
             }
         }
         return 0;
     }
 
-    /** The bits of a chain of hashes, as far as they are asked for. */
-    private static final class Bits {
+    /** A lazily generated bit stream in which each 64-bit word is the hash of the previous one. */
+    private static final class BitStream {
         private long[] words;
-        private int known = 1;
+        private int computedWords = 1;
 
-        Bits(long hash) {
+        BitStream(long hash) {
             words = new long[4];
             words[0] = hash;
         }
 
-        long at(int index) {
+        long bit(int index) {
             int word = index / Long.SIZE;
             if (word >= words.length) {
                 words = Arrays.copyOf(words, 2 * word);
             }
-            for (; known <= word; known++) {
-                words[known] = again(words[known - 1]);
+            for (; computedWords <= word; computedWords++) {
+                words[computedWords] = rehash(words[computedWords - 1]);
             }
-            return (words[word] >>> index) & 1; // a shift counts modulo 64
+            return (words[word] >>> index) & 1; // the shift distance is taken modulo 64
         }
 
-        /** The hash of the eight bytes of a hash, the lowest first. */
-        private static long again(long hash) {
+        /** Hashes the eight little-endian bytes of a word. */
+        private static long rehash(long hash) {
             byte[] bytes = new byte[Long.BYTES];
             for (int i = 0; i < bytes.length; i++) {
                 bytes[i] = (byte) (hash >>> (Byte.SIZE * i));

@@ -5,7 +5,7 @@ import dev.clockwise.placement.Ranking;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** {@link Ch3} over the list: the node of a key's number, then those that follow it in the list. */
+/** Ranks first the node that {@link Ch3} selects, followed by the next nodes in list order. */
 record Ch3Ranking() implements Ranking {
 
     @Override
@@ -26,11 +26,12 @@ record Ch3Ranking() implements Ranking {
     @Override
     public Ranker ranker(List<Node> listed) {
         int size = listed.size();
-        return (position, key, offset, length, count) -> from((int) Ch3.number(position, size), size, count);
+        return (position, key, offset, length, count) ->
+                consecutiveIndexes((int) Ch3.bucket(position, size), size, count);
     }
 
-    /** So many numbers from the first one on, the lowest following the last. */
-    static int[] from(int first, int size, int count) {
+    /** Returns {@code count} consecutive indexes starting at {@code first}, wrapping around at {@code size}. */
+    static int[] consecutiveIndexes(int first, int size, int count) {
         int[] ranked = new int[count];
         for (int rank = 0; rank < count; rank++) {
             ranked[rank] = (first + rank) % size;

@@ -14,37 +14,37 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Points each of which is hashed from the one before it, as 4 bytes, little-endian.
+ * A point rule in which each ring point is a hash of the previous point, encoded as 4 little-endian bytes.
  *
- * @param hash a hash of 32 bits
- * @param label what the chain starts from, without a number
- * @param links what is hashed
- * @param points how many points a unit of weight has, or a node, as {@code count} says
- * @param count how weights become numbers of points
+ * @param hash a 32-bit hash
+ * @param label the unnumbered label that seeds the chain
+ * @param chainInput what is hashed at each step
+ * @param points the number of points per unit of weight or per node, depending on {@code count}
+ * @param count converts weights to point counts
  */
-record ChainedPoints(PositionHash hash, LabelTemplate label, Links links, int points, PointCount count)
+record ChainedPoints(PositionHash hash, LabelTemplate label, ChainInput chainInput, int points, PointCount count)
         implements PointRule {
 
-    /** What is hashed. */
-    enum Links {
-        /** First the label, then the point before alone. */
+    /** The input that is hashed to produce each point. */
+    enum ChainInput {
+        /** The label for the first point, then only the previous point. */
         ALONE,
-        /** The label followed by the point before, or by four zero bytes. */
+        /** The label followed by the previous point, which is initially zero. */
         AFTER_LABEL
     }
 
-    private static final long SIGN = 1L << 31;
+    private static final long SIGN_BIT = 1L << 31;
 
     @Override
     public String canonical() {
-        return "chain=" + links + " points=" + points + " label=" + label + " hash=" + hash + " count=" + count;
+        return "chain=" + chainInput + " points=" + points + " label=" + label + " hash=" + hash + " count=" + count;
     }
 
     @Override
     public Maker maker(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        BigDecimal total = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-        return new ChainMaker(label.speller(topology), new PointCount.Totals(points, 1, total, active.size()));
+        BigDecimal totalWeight = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        return new ChainMaker(label.speller(topology), new PointCount.Totals(points, 1, totalWeight, active.size()));
     }
 
     private final class ChainMaker implements Maker {
@@ -62,17 +62,19 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, Links links, int po
         }
 
         @Override
-        public void make(Node node, int count, Consumer<Position> into) {
-            byte[] start = speller.text(node);
-            byte[] input = links == Links.ALONE ? start : Arrays.copyOf(start, start.length + Integer.BYTES);
+        public void make(Node node, int count, Consumer<Position> consumer) {
+            byte[] labelBytes = speller.text(node);
+            byte[] input = chainInput == ChainInput.ALONE
+                    ? labelBytes
+                    : Arrays.copyOf(labelBytes, labelBytes.length + Integer.BYTES);
             for (int i = 0; i < count; i++) {
                 long point = hash.function().number(input, 0, input.length);
-                into.accept(Position.of(hash.isSigned() ? point ^ SIGN : point));
-                if (i == 0 && links == Links.ALONE) {
+                consumer.accept(Position.of(hash.isSigned() ? point ^ SIGN_BIT : point));
+                if (i == 0 && chainInput == ChainInput.ALONE) {
                     input = new byte[Integer.BYTES];
                 }
-                for (int rank = 0; rank < Integer.BYTES; rank++) {
-                    input[input.length - Integer.BYTES + rank] = (byte) (point >>> (8 * rank));
+                for (int byteIndex = 0; byteIndex < Integer.BYTES; byteIndex++) {
+                    input[input.length - Integer.BYTES + byteIndex] = (byte) (point >>> (8 * byteIndex));
                 }
             }
         }

@@ -13,18 +13,18 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * Points of which each is the CRC-32 of the server's host, a zero byte, its port, and the point before as four bytes,
- * the lowest first; before the first it is 0. nginx and Cache::Memcached::Fast have them.
+ * The point rule of nginx and Cache::Memcached::Fast. Each point is the CRC-32 of the host, a zero byte, the port, and
+ * the previous point (initially 0) as four little-endian bytes.
  *
- * <p>Host and port are parts of the server's text: the port is the digits after the last colon, if only digits follow
- * it. The path of a Unix socket, after {@code unix:}, is a host without a port.
+ * <p>The port is the text after the server name's last colon, if that is all digits. For {@code unix:PATH}, the path is
+ * the host and the port is empty.
  *
- * @param points points for each unit of weight
+ * @param points the number of points per unit of weight
  */
 record CrcChain(int points) implements PointRule {
 
     private static final LabelTemplate SERVER = LabelTemplate.parse("{server}");
-    private static final Pattern PARTS = Pattern.compile("(.*):(\\d*)", Pattern.DOTALL);
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(.*):(\\d*)", Pattern.DOTALL);
     private static final String UNIX = "unix:";
 
     @Override
@@ -42,17 +42,17 @@ record CrcChain(int points) implements PointRule {
             }
 
             @Override
-            public void make(Node node, int count, Consumer<Position> into) {
-                byte[] base = base(new String(server.text(node), StandardCharsets.UTF_8));
-                long before = 0;
+            public void make(Node node, int count, Consumer<Position> consumer) {
+                byte[] prefix = hashPrefix(new String(server.text(node), StandardCharsets.UTF_8));
+                long previous = 0;
                 for (int i = 0; i < count; i++) {
                     CRC32 crc = new CRC32();
-                    crc.update(base, 0, base.length);
+                    crc.update(prefix, 0, prefix.length);
                     for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-                        crc.update((int) (before >>> shift));
+                        crc.update((int) (previous >>> shift));
                     }
-                    before = crc.getValue();
-                    into.accept(Position.of(before));
+                    previous = crc.getValue();
+                    consumer.accept(Position.of(previous));
                 }
             }
 
@@ -63,16 +63,16 @@ record CrcChain(int points) implements PointRule {
         };
     }
 
-    private static byte[] base(String server) {
-        Matcher parts = PARTS.matcher(server);
-        String base;
+    private static byte[] hashPrefix(String server) {
+        Matcher parts = HOST_AND_PORT.matcher(server);
+        String prefix;
         if (server.toLowerCase(Locale.ROOT).startsWith(UNIX)) {
-            base = server.substring(UNIX.length()) + '\0';
+            prefix = server.substring(UNIX.length()) + '\0';
         } else if (parts.matches()) {
-            base = parts.group(1) + '\0' + parts.group(2);
+            prefix = parts.group(1) + '\0' + parts.group(2);
         } else {
-            base = server + '\0';
+            prefix = server + '\0';
         }
-        return base.getBytes(StandardCharsets.UTF_8);
+        return prefix.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The rule by which another system places keys, under the name that its users know it by, with its parameters.
+ * A named, parameterized reproduction of another system's key placement rule.
  *
  * <p>Immutable and thread-safe.
  *
- * @param name the name that documents use, such as {@code twemproxy-ketama}
- * @param system the system, and which versions of it where that matters
- * @param words how it places keys, in a line
- * @param proof where the rule was proved
- * @param parameters what can be chosen
- * @param attributes what the rule asks of nodes beyond id and weight
- * @param form the rule as data or code, made from a value for each parameter
+ * @param name the name used in topology documents, such as {@code twemproxy-ketama}
+ * @param system the original system and, if relevant, its versions
+ * @param words a one-line description of the algorithm
+ * @param proof how the rule was verified
+ * @param parameters the configurable parameters
+ * @param attributes the node attributes that the rule uses in addition to id and weight
+ * @param form creates the underlying placement rule from parameter values
  */
 public record Dialect(
         String name,
@@ -30,69 +30,69 @@ public record Dialect(
         List<Attribute> attributes,
         Function<Values, PlacementRule> form) {
 
-    /** How a rule was proved. */
+    /** How a dialect was verified against the original system. */
     public enum Proof {
-        /** The real program, or its class over stubs, gave the same owners for every key asked. */
+        /** The real program, or its class with stubbed dependencies, returned the same owner for every tested key. */
         RUN("the real program was asked"),
-        /** Facts in the tests of the project itself are reproduced; the program was not run. */
+        /** The expected values in the original project's tests are reproduced; the program itself was not run. */
         FACTS("facts of the project's own tests");
 
-        private final String words;
+        private final String description;
 
-        Proof(String words) {
-            this.words = words;
+        Proof(String description) {
+            this.description = description;
         }
 
         @Override
         public String toString() {
-            return words;
+            return description;
         }
     }
 
     /**
      * A parameter of a dialect.
      *
-     * @param name as documents write it
-     * @param words what it decides
-     * @param standard the value where it is left out
-     * @param choices the values that it can have, and that it can be left out where the standard is none of them; empty
-     *     where it is an integer or, with a standard that is none, a text
+     * @param name the name used in topology documents
+     * @param words a description
+     * @param standard the default value, or an empty string if it is unset by default
+     * @param choices the allowed values in addition to the default. If empty, the parameter is an integer if it has a
+     *     default, and free text otherwise
      */
     public record Parameter(String name, String words, String standard, List<String> choices) {
 
-        /** A choice of one value among several, of which the first is the standard. */
-        static Parameter choice(String name, String words, String... choices) {
-            return new Parameter(name, words, choices[0], List.of(choices));
+        /** Creates an enumerated parameter that defaults to the first choice. */
+        static Parameter choice(String name, String description, String... choices) {
+            return new Parameter(name, description, choices[0], List.of(choices));
         }
 
-        /** A choice of one value among several, or none, which is the standard. */
-        static Parameter optional(String name, String words, Collection<String> choices) {
-            return new Parameter(name, words, "", List.copyOf(choices));
+        /** Creates an enumerated parameter that is unset by default. */
+        static Parameter optional(String name, String description, Collection<String> choices) {
+            return new Parameter(name, description, "", List.copyOf(choices));
         }
 
-        /** An integer from 1. */
-        static Parameter number(String name, String words, int standard) {
-            return new Parameter(name, words, Integer.toString(standard), List.of());
+        /** Creates a positive integer parameter. */
+        static Parameter number(String name, String description, int defaultValue) {
+            return new Parameter(name, description, Integer.toString(defaultValue), List.of());
         }
 
-        /** A text, which may be empty. */
-        static Parameter text(String name, String words) {
-            return new Parameter(name, words, "", List.of());
+        /** Creates a text parameter that is empty by default. */
+        static Parameter text(String name, String description) {
+            return new Parameter(name, description, "", List.of());
         }
 
-        /** The greatest value of a parameter that is an integer. */
+        /** The maximum value of an integer parameter. */
         public static final int GREATEST = 999_999_999;
 
-        /** Whether the value is an integer, from 1 to {@value #GREATEST}. */
+        /** Returns whether this parameter is an integer from 1 to {@value #GREATEST}. */
         public boolean isNumber() {
             return choices.isEmpty() && !standard.isEmpty();
         }
 
-        private String checked(Dialect dialect, String value) {
-            boolean holds = isNumber()
+        private String validate(Dialect dialect, String value) {
+            boolean isValid = isNumber()
                     ? value.matches("[1-9]\\d{0,8}")
                     : choices.isEmpty() || choices.contains(value) || value.equals(standard);
-            if (!holds) {
+            if (!isValid) {
                 throw new IllegalArgumentException(name + " of " + dialect.name + " must be "
                         + (isNumber() ? "an integer from 1 to " + GREATEST : "one of " + String.join(", ", choices))
                         + " (was \""
@@ -103,12 +103,12 @@ public record Dialect(
     }
 
     /**
-     * Something that the rule must know of a node, given as an attribute of it.
+     * A node attribute that a dialect uses.
      *
-     * @param name as documents write it
-     * @param words what it is, and what holds where it is left out
-     * @param required whether each node must have it
-     * @param numbered whether it numbers the nodes from 0 on, without gaps
+     * @param name the name used in topology documents
+     * @param words a description, including the default
+     * @param required whether every active node must have it
+     * @param numbered whether its values must number the nodes from 0 without gaps
      */
     public record Attribute(String name, String words, boolean required, boolean numbered) {
 
@@ -116,36 +116,37 @@ public record Dialect(
             this(name, words, required, false);
         }
 
-        /** The number of what a node stands for, where the other system has neither gaps nor weights. */
-        static Attribute number(String words) {
-            return new Attribute("order", words, true, true);
+        /** Creates an {@code order} attribute for systems with consecutively numbered, unweighted partitions. */
+        static Attribute number(String description) {
+            return new Attribute("order", description, true, true);
         }
 
-        /** The place in the list, for rules in which it decides. */
-        static final Attribute ORDER =
-                new Attribute("order", "the server's place in the list, from 0: it decides who owns what", true);
+        /** The list position, for rules in which it determines ownership. */
+        static final Attribute ORDER = new Attribute(
+                "order", "the server's zero-based position in the list, which determines key ownership", true);
 
-        /** The place in the list, for rules in which it decides ties only. */
-        static final Attribute TIE_ORDER =
-                new Attribute("order", "the server's place in the list, from 0: it decides ties; else ids do", false);
+        /** The list position, for rules in which it only breaks ties. */
+        static final Attribute TIE_ORDER = new Attribute(
+                "order",
+                "the server's zero-based position in the list, which breaks ties; defaults to id order",
+                false);
 
-        /** The server as spelled. */
+        /** The server name as the other system writes it. */
         static final Attribute SERVER =
-                new Attribute("server", "host and port as the other system spells them; else the id is that", false);
+                new Attribute("server", "host and port as written in the other system; defaults to the id", false);
 
         /** The text of a Java socket address. */
         static final Attribute SOCKET = new Attribute(
                 "socket",
-                "the server as Java's InetSocketAddress.toString() gives it, which depends on how"
-                        + " its name was resolved; else"
-                        + " \"/\" and the server, if that is an IPv4 address",
+                "the output of Java's InetSocketAddress.toString(), which depends on how the name was"
+                        + " resolved; defaults to \"/\" plus the server if that is an IPv4 address",
                 false);
     }
 
-    /** A value for each parameter, in their order. */
+    /** The value of each parameter, in declaration order. */
     public record Values(Map<String, String> values) {
 
-        /** The value of a parameter. */
+        /** Returns the value of a parameter. */
         public String get(String name) {
             String value = values.get(name);
             if (value == null) {
@@ -154,61 +155,61 @@ public record Dialect(
             return value;
         }
 
-        /** The value of a parameter that is a number. */
+        /** Returns the value of an integer parameter. */
         public int number(String name) {
             return Integer.parseInt(get(name));
         }
 
-        /** Whether a parameter has this value. */
+        /** Returns whether a parameter has the given value. */
         public boolean is(String name, String value) {
             return get(name).equals(value);
         }
     }
 
-    /** The rule with the standard value of every parameter. */
+    /** Returns this dialect's rule with default parameter values. */
     public DialectRule rule() {
         return rule(Map.of());
     }
 
     /**
-     * The rule with these values of its parameters; those that are left out have the standard ones.
+     * Returns this dialect's rule with the given parameter values, using defaults for the rest.
      *
-     * @throws IllegalArgumentException if a parameter is unknown or a value cannot be
+     * @throws IllegalArgumentException if a parameter is unknown or a value is invalid
      */
-    public DialectRule rule(Map<String, String> given) {
+    public DialectRule rule(Map<String, String> overrides) {
         List<String> names = parameters.stream().map(Parameter::name).toList();
-        for (String name : given.keySet()) {
+        for (String name : overrides.keySet()) {
             if (!names.contains(name)) {
                 throw new IllegalArgumentException(this.name + " has no parameter " + name + ": "
                         + (names.isEmpty() ? "it has none" : "it has " + String.join(", ", names)));
             }
         }
-        Map<String, String> all = new LinkedHashMap<>();
+        Map<String, String> merged = new LinkedHashMap<>();
         for (Parameter parameter : parameters) {
-            String value = given.get(parameter.name);
-            all.put(parameter.name, value == null ? parameter.standard : parameter.checked(this, value));
+            String value = overrides.get(parameter.name);
+            merged.put(parameter.name, value == null ? parameter.standard : parameter.validate(this, value));
         }
-        Values values = new Values(all);
+        Values values = new Values(merged);
         return new DialectRule(this, values, form.apply(values));
     }
 
     /**
-     * The parameter to blame where {@link #rule(Map)} refuses these values: the first without which it takes the
-     * others; empty where none is.
+     * Finds the parameter that makes {@link #rule(Map)} fail: the first one whose removal makes the rest valid. Returns
+     * empty if there is none.
      */
-    public Optional<String> blamed(Map<String, String> given) {
-        return given.keySet().stream()
+    public Optional<String> blamed(Map<String, String> overrides) {
+        return overrides.keySet().stream()
                 .filter(name -> {
-                    Map<String, String> others = new LinkedHashMap<>(given);
+                    Map<String, String> others = new LinkedHashMap<>(overrides);
                     others.remove(name);
-                    return isRule(others);
+                    return accepts(others);
                 })
                 .findFirst();
     }
 
-    private boolean isRule(Map<String, String> given) {
+    private boolean accepts(Map<String, String> overrides) {
         try {
-            DialectRule unused = rule(given);
+            DialectRule unused = rule(overrides);
             return true;
         } catch (IllegalArgumentException e) {
             return false;

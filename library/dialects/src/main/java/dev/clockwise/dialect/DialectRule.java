@@ -21,32 +21,32 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A {@link Dialect} with values for its parameters: a name for the rule that it is made of ({@link #resolve(Topology)}).
+ * A {@link Dialect} bound to parameter values. It delegates to the rule returned by {@link #resolve(Topology)}.
  *
- * <p>Unlike native placements it may place by address, by place in a list or by other attributes, as its system does.
- * Immutable and thread-safe.
+ * <p>Unlike native rules, it may depend on server names, list order or other node attributes, as the original system
+ * does. Immutable and thread-safe.
  */
 public final class DialectRule implements PlacementRule {
 
-    /** The most points of a ring: enough for 13,000 servers of ketama. A dialect has no option to raise it. */
+    /** The ring size limit, enough for 13,000 ketama servers. Dialects have no option to raise it. */
     private static final int MAX_POINTS = 1 << 21;
 
     private final Dialect dialect;
     private final Dialect.Values values;
-    private final PlacementRule form;
+    private final PlacementRule delegate;
 
-    DialectRule(Dialect dialect, Dialect.Values values, PlacementRule form) {
+    DialectRule(Dialect dialect, Dialect.Values values, PlacementRule delegate) {
         this.dialect = dialect;
         this.values = values;
-        this.form = form;
+        this.delegate = delegate;
     }
 
-    /** The dialect. */
+    /** Returns the dialect. */
     public Dialect dialect() {
         return dialect;
     }
 
-    /** The parameters that have another value than the standard one. */
+    /** Returns the parameters whose values differ from their defaults. */
     public Map<String, String> chosen() {
         Map<String, String> options = new LinkedHashMap<>();
         for (Dialect.Parameter parameter : dialect.parameters()) {
@@ -58,7 +58,7 @@ public final class DialectRule implements PlacementRule {
         return options;
     }
 
-    /** Those that nodes must or may have. */
+    /** Returns the names of the dialect's required and optional node attributes. */
     @Override
     public List<String> attributes() {
         return dialect.attributes().stream().map(Dialect.Attribute::name).toList();
@@ -66,10 +66,10 @@ public final class DialectRule implements PlacementRule {
 
     @Override
     public PlacementRule resolve(Topology topology) {
-        return form.resolve(topology);
+        return delegate.resolve(topology);
     }
 
-    /** The name of the dialect. */
+    /** Returns the dialect's name. */
     @Override
     public String type() {
         return dialect.name();
@@ -79,43 +79,43 @@ public final class DialectRule implements PlacementRule {
     public List<String> canonical() {
         List<String> canonical = new ArrayList<>();
         values.values().forEach((name, value) -> canonical.add(name + "=" + value));
-        canonical.addAll(form.canonical());
+        canonical.addAll(delegate.canonical());
         return canonical;
     }
 
     @Override
     public Optional<Space> spaceOfGivenPoints() {
-        return form.spaceOfGivenPoints();
+        return delegate.spaceOfGivenPoints();
     }
 
     @Override
     public boolean isPlanned() {
-        return form.isPlanned();
+        return delegate.isPlanned();
     }
 
     @Override
     public Footprint footprint(Topology topology) {
         requireAttributes(topology);
-        requireOwnPoints(topology);
-        return withinLimit(topology).footprint(topology);
+        requireUniquePoints(topology);
+        return withPointLimit(topology).footprint(topology);
     }
 
     @Override
     public Placement place(Topology topology) {
         requireAttributes(topology);
-        return withinLimit(topology).place(topology);
+        return withPointLimit(topology).place(topology);
     }
 
     @Override
     public Placement patch(Placement before, Topology after) {
         requireAttributes(after);
-        return withinLimit(after).patch(before, after);
+        return withPointLimit(after).patch(before, after);
     }
 
-    /** The rule to build by. Refuses a ring of too many points before it takes memory. */
-    private PlacementRule withinLimit(Topology topology) {
-        if (form instanceof SegmentRule || !(resolve(topology) instanceof RingRule ring)) {
-            return form;
+    /** Returns the rule to build with, rejecting an oversized ring before any memory is allocated for it. */
+    private PlacementRule withPointLimit(Topology topology) {
+        if (delegate instanceof SegmentRule || !(resolve(topology) instanceof RingRule ring)) {
+            return delegate;
         }
         int limit = Math.max(MAX_POINTS, ring.maxPoints());
         PointRule.Maker maker = ring.pointRule().maker(topology);
@@ -124,8 +124,8 @@ public final class DialectRule implements PlacementRule {
                 .map(node -> BigInteger.valueOf(maker.count(node)))
                 .reduce(BigInteger.ZERO, BigInteger::add);
         if (points.compareTo(BigInteger.valueOf(limit)) > 0) {
-            throw new IllegalArgumentException("a ring of " + dialect.name() + " has at most " + limit + " points ("
-                    + points + " were asked for): use fewer servers, or lower weights; nothing was built");
+            throw new IllegalArgumentException("a " + dialect.name() + " ring may have at most " + limit + " points ("
+                    + points + " were requested): use fewer servers, or lower weights; nothing was built");
         }
         return ring.withMaxPoints(limit);
     }
@@ -137,9 +137,9 @@ public final class DialectRule implements PlacementRule {
                     throw new RefusedNodeException(
                             node,
                             attribute.name(),
-                            "node " + node.quotedId() + " must have " + attribute.name()
-                                    + " in a placement by " + dialect.name() + ", which is " + attribute.words()
-                                    + " (it has none): add it; nothing was built");
+                            "node " + node.quotedId() + " must have " + attribute.name() + " in a " + dialect.name()
+                                    + " placement (it has none): set it to " + attribute.words()
+                                    + "; nothing was built");
                 }
             }
             if (attribute.name().equals(Listing.ORDER)) {
@@ -148,9 +148,9 @@ public final class DialectRule implements PlacementRule {
         }
     }
 
-    /** Refuses a point of a ring that two nodes name. */
-    private void requireOwnPoints(Topology topology) {
-        if (!(form instanceof RingRule ring) || !ring.hasGivenPoints()) {
+    /** Rejects an explicit ring point that is listed by two nodes. */
+    private void requireUniquePoints(Topology topology) {
+        if (!(delegate instanceof RingRule ring) || !ring.hasGivenPoints()) {
             return;
         }
         Map<Position, Node> owners = new HashMap<>();
@@ -161,47 +161,47 @@ public final class DialectRule implements PlacementRule {
                     throw new RefusedNodeException(
                             node,
                             RefusedNodeException.POINTS,
-                            "token " + ring.keyHash().number(point) + " must belong to one node (was named by "
+                            "token " + ring.keyHash().number(point) + " must belong to one node (was listed by "
                                     + other.quotedId() + " and " + node.quotedId()
-                                    + "): take it from one of them; nothing was built");
+                                    + "): remove it from one of them; nothing was built");
                 }
             }
         }
     }
 
     /**
-     * Refuses numbers of nodes that leave gaps, where the other system has none; a topology that lost a node may have
-     * them until it is written, and its nodes then count in their order.
+     * Checks that nodes are numbered without gaps, if the original system requires that. Gaps left by removing a node
+     * are tolerated in memory, where only the relative order counts, but not in a document.
      *
-     * @throws IllegalArgumentException if a node's number is not below the number of nodes, or a numbered node weighs 0
+     * @throws IllegalArgumentException if a node's number is not below the node count, or a numbered node has weight 0
      */
     public void requireNumbers(Topology topology) {
         requireAttributes(topology);
-        int nodes = topology.nodes().size();
+        int nodeCount = topology.nodes().size();
         for (Dialect.Attribute attribute : dialect.attributes()) {
             for (Node node : attribute.numbered() ? topology.nodes() : List.<Node>of()) {
-                requireNumber(attribute, node, nodes);
+                requireNumber(attribute, node, nodeCount);
             }
         }
     }
 
-    private void requireNumber(Dialect.Attribute attribute, Node node, int nodes) {
+    private void requireNumber(Dialect.Attribute attribute, Node node, int nodeCount) {
         if (!node.isActive()) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.WEIGHT,
-                    "weight of node " + node.quotedId() + " must be above 0 in a placement by " + dialect.name()
-                            + ", which gives each number its keys (was 0): remove the node and lower the numbers after"
-                            + " it; nothing was built");
+                    "weight of node " + node.quotedId() + " must be above 0 in a " + dialect.name()
+                            + " placement, where every numbered node owns keys (was 0): remove the node and"
+                            + " renumber the later ones; nothing was built");
         }
         String number = String.valueOf(node.attribute(attribute.name()));
-        if (Long.parseLong(number) >= nodes) {
+        if (Long.parseLong(number) >= nodeCount) {
             throw new RefusedNodeException(
                     node,
                     attribute.name(),
-                    attribute.name() + " of node " + node.quotedId() + " must be from 0 to " + (nodes - 1) + ", as "
-                            + dialect.name() + " numbers its " + nodes + " without gaps (was " + number
-                            + "): number the nodes anew; nothing was built");
+                    attribute.name() + " of node " + node.quotedId() + " must be from 0 to " + (nodeCount - 1)
+                            + ", because " + dialect.name() + " numbers its " + nodeCount + " nodes without gaps (was "
+                            + number + "): renumber the nodes; nothing was built");
         }
     }
 

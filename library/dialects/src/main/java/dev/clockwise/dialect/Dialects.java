@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All dialects, and the rules that are not offered, with the reason. {@linkplain dev.clockwise.dialect The package}
- * describes how to add a dialect.
+ * The registry of supported dialects and known unsupported rules. See the
+ * {@linkplain dev.clockwise.dialect package documentation} for how to add a dialect.
  */
 public final class Dialects {
 
     /**
-     * A rule of another system that is no dialect.
+     * Another system's rule that Clockwise does not support.
      *
-     * @param system the system and its rule
-     * @param reason why it cannot be, or is not, reproduced
+     * @param system the system and rule
+     * @param reason why it is not supported
      */
     public record Refused(String system, String reason) {}
 
@@ -29,14 +29,14 @@ public final class Dialects {
         all.addAll(Nginx.all());
         all.addAll(Haproxy.all());
         all.addAll(Envoy.all());
-        all.addAll(Grpc.all());
+        all.addAll(GrpcDialects.all());
         all.addAll(Varnish.all());
         all.addAll(Mcrouter.all());
         all.addAll(Dubbo.all());
-        all.addAll(Spymemcached.all());
-        all.addAll(Xmemcached.all());
-        all.addAll(Jedis.all());
-        all.addAll(Folsom.all());
+        all.addAll(SpymemcachedDialects.all());
+        all.addAll(XmemcachedDialects.all());
+        all.addAll(JedisDialects.all());
+        all.addAll(FolsomDialects.all());
         all.addAll(Npm.all());
         all.addAll(Ruby.all());
         all.addAll(Python.all());
@@ -53,44 +53,47 @@ public final class Dialects {
         return List.copyOf(all);
     }
 
-    /** Every dialect, related ones together. */
+    /** Returns all dialects, grouped by system. */
     public static List<Dialect> all() {
         return ALL;
     }
 
-    /** The dialect of that name. */
+    /** Returns the dialect with the given name, if any. */
     public static Optional<Dialect> named(String name) {
         return ALL.stream().filter(dialect -> dialect.name().equals(name)).findFirst();
     }
 
-    /** Rules that are no mapping, are broken, or were not proved. */
+    /** Returns the known rules that are unsupported because they are nondeterministic, broken or unverified. */
     public static List<Refused> refused() {
         List<Refused> refused = new ArrayList<>();
-        refused.add(new Refused("twemproxy, distribution: random", "it draws a server at random: no mapping"));
         refused.add(new Refused(
-                "xmemcached, RoundRobinMemcachedSessionLocator", "it takes servers by turns: no mapping of keys"));
+                "twemproxy, distribution: random", "it picks a server at random, so there is no fixed mapping"));
+        refused.add(new Refused(
+                "xmemcached, RoundRobinMemcachedSessionLocator", "it uses round robin, so there is no fixed mapping"));
         refused.add(new Refused(
                 "EVCache, EVCacheKetamaNodeLocatorConfiguration",
-                "read, never run: spymemcached-ketama with labels of host name, IP address and always port 11211"));
+                "not verified; its source matches spymemcached-ketama with labels made of host name, IP"
+                        + " address and a fixed port 11211"));
         refused.add(new Refused(
                 "redis-rb, Redis::Distributed with keys that begin with {",
-                "read, never run: it hashes the part between braces alone; redis-rb hashes the whole key"));
+                "not verified; its source hashes only the part in braces, whereas the redis-rb dialect"
+                        + " hashes the whole key"));
         refused.add(new Refused(
                 "npm consistent-hash",
-                "it places its control points by Math.random(); with distribution: \"uniform\", not proved"));
+                "it places its control points with Math.random(); distribution: \"uniform\" is not verified"));
         refused.add(
                 new Refused("npm hash-ring 1.0", "broken: it compares the key itself, not its hash, with the points"));
         refused.add(new Refused(
                 "Pulsar, sticky keys with consistent hashing",
-                "read from its source only, and which consumer has a shared point depends on when each came"));
+                "not verified, and the owner of a shared point depends on the order in which consumers joined"));
         refused.add(new Refused(
                 "hash4j: jumpHash, jumpBackHash, ConsistentWeightedSampling",
-                "functions of 64 bits and a random generator that the caller chooses; not derived a second time, so"
-                        + " a newer version could differ unseen"));
-        refused.addAll(Nginx.refused());
-        refused.addAll(Haproxy.refused());
-        refused.addAll(Envoy.refused());
-        refused.addAll(Mcrouter.refused());
+                "they depend on a caller-chosen 64-bit hash and random generator, and were not"
+                        + " reimplemented independently, so a change in a newer version would go unnoticed"));
+        refused.addAll(Nginx.unsupported());
+        refused.addAll(Haproxy.unsupported());
+        refused.addAll(Envoy.unsupported());
+        refused.addAll(Mcrouter.unsupported());
         return List.copyOf(refused);
     }
 }

@@ -9,11 +9,12 @@ import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
 /**
- * The consistent hashing of Apache Dubbo. A key is the text of the arguments that {@code hash.arguments} names, joined.
+ * The dialect for Apache Dubbo's consistent hash load balancer. The key is the concatenation of the call arguments
+ * selected by {@code hash.arguments}.
  */
 final class Dubbo {
 
-    private static final int PER_LABEL = 4;
+    private static final int POINTS_PER_LABEL = 4;
 
     private Dubbo() {}
 
@@ -21,7 +22,8 @@ final class Dubbo {
         return List.of(new Dialect(
                 "dubbo",
                 "Apache Dubbo 3.3: consistenthash",
-                "160 MD5 points a server, whatever its weight; nothing between the address and the number of a label",
+                "160 MD5 points per server; labels are the address directly followed by a number;"
+                        + " weights are ignored",
                 Proof.RUN,
                 List.of(Parameter.number("nodes", "hash.nodes", Libmemcached.WEIGHTED_POINTS)),
                 List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -29,12 +31,12 @@ final class Dubbo {
     }
 
     private static PlacementRule ring(int nodes) {
-        if (nodes < PER_LABEL) {
+        if (nodes < POINTS_PER_LABEL) {
             throw new IllegalArgumentException(
-                    "nodes must be at least " + PER_LABEL + " (was " + nodes + "): raise it");
+                    "nodes must be at least " + POINTS_PER_LABEL + " (was " + nodes + "): raise it");
         }
         return Libmemcached.md5Ring("{server}{i}", KeyHashes.MD5_WORD)
-                .withPoints(nodes / PER_LABEL * PER_LABEL)
+                .withPoints(nodes / POINTS_PER_LABEL * POINTS_PER_LABEL)
                 .withCount(WeightCount.FIXED)
                 .withTie(Tie.LAST_LISTED);
     }

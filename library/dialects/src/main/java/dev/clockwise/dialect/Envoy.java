@@ -18,43 +18,45 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * The rules of Envoy's ring_hash and maglev. A key is what a hash policy hashes: a header with one value is hashed as
- * it is; of several values, sorted, each seeds the hash of the next; several policies are combined. The Redis
- * filter has no hash policy: it hashes the key of a command.
+ * Dialects for Envoy's ring_hash and maglev load balancers.
+ *
+ * <p>For HTTP, the key is the input of the route's hash policy. A single header value is hashed directly; Envoy chains
+ * the hashes of multiple sorted values and combines multiple policies. The Redis filter has no hash policy and hashes
+ * the command's key.
  */
 final class Envoy {
 
-    /** The most points of a ring. */
-    private static final int MAX_RING = 8_388_608;
+    private static final int MAX_RING_SIZE = 8_388_608;
 
-    /** The largest table. */
-    private static final int MAX_TABLE = 5_000_011;
+    private static final int MAX_TABLE_SIZE = 5_000_011;
 
     static final LabelTemplate LABEL = LabelTemplate.firstOf("{name}", "{server}");
 
     private static final String MURMUR = "MURMUR_HASH_2";
 
     private static final Attribute NAME = new Attribute(
-            "name", "the hostname, or the hash_key in metadata, where that is hashed instead of the address", false);
+            "name", "the hostname or the metadata hash_key, if that is hashed instead of the address", false);
 
-    private static final Attribute LISTED = new Attribute(
+    private static final Attribute LIST_ORDER = new Attribute(
             "order",
-            "the host's place in the list, from 0: it decides who has a point that is due to several, and ties",
+            "the host's zero-based position in the list, which affects the rounding of point counts and"
+                    + " breaks ties",
             false);
 
     private static final Attribute LOCALITY =
-            new Attribute(EnvoyHosts.LOCALITY, "the host's locality, where localities are weighted", false);
+            new Attribute(EnvoyHosts.LOCALITY, "the host's locality, if localities are weighted", false);
 
     private static final Attribute LOCALITY_WEIGHT = new Attribute(
-            EnvoyHosts.LOCALITY_WEIGHT, "the weight of the host's locality, where localities are weighted", false);
+            EnvoyHosts.LOCALITY_WEIGHT, "the weight of the host's locality, if localities are weighted", false);
 
-    private static final List<Attribute> ON_RING = List.of(Attribute.SERVER, NAME, LISTED, LOCALITY, LOCALITY_WEIGHT);
-    private static final List<Attribute> IN_TABLE = List.of(Attribute.SERVER, NAME, LOCALITY, LOCALITY_WEIGHT);
+    private static final List<Attribute> RING_ATTRIBUTES =
+            List.of(Attribute.SERVER, NAME, LIST_ORDER, LOCALITY, LOCALITY_WEIGHT);
+    private static final List<Attribute> MAGLEV_ATTRIBUTES = List.of(Attribute.SERVER, NAME, LOCALITY, LOCALITY_WEIGHT);
 
     private static final Parameter MINIMUM = Parameter.number("minimumRingSize", "minimum_ring_size", 1024);
-    private static final Parameter MAXIMUM = Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING);
+    private static final Parameter MAXIMUM = Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING_SIZE);
     private static final Parameter POINT_HASH =
-            Parameter.choice("hashFunction", "hash_function, that of points", "XX_HASH", MURMUR);
+            Parameter.choice("hashFunction", "hash_function, used for points", "XX_HASH", MURMUR);
     private static final Parameter TABLE_SIZE = Parameter.number("tableSize", "table_size, a prime number", 65_537);
     private static final Parameter TAGS = Parameter.choice(
             "hashTagging", "enable_hashtagging: whether only the part of a key in braces is hashed", "no", "yes");
@@ -68,38 +70,38 @@ final class Envoy {
                 new Dialect(
                         "envoy-ring-hash",
                         "Envoy: ring_hash",
-                        "points in proportion to weights, so many that the lightest host has whole ones",
+                        "points proportional to weights, scaled so that the lightest host gets a whole number",
                         Proof.FACTS,
                         List.of(MINIMUM, MAXIMUM, POINT_HASH),
-                        ON_RING,
+                        RING_ATTRIBUTES,
                         values -> ring(values, HTTP_KEYS)),
                 new Dialect(
                         "envoy-maglev",
                         "Envoy: maglev",
-                        "a table which the hosts, sorted by their names, fill in turns by weight",
+                        "a table that the hosts, sorted by name, fill in weighted turns",
                         Proof.FACTS,
                         List.of(TABLE_SIZE),
-                        IN_TABLE,
+                        MAGLEV_ATTRIBUTES,
                         values -> maglev(values, HTTP_KEYS)),
                 new Dialect(
                         "envoy-redis-ring-hash",
                         "Envoy: ring_hash behind the filter redis_proxy",
-                        "as envoy-ring-hash, with keys hashed by MurmurHash2",
+                        "like envoy-ring-hash, with keys hashed by MurmurHash2",
                         Proof.FACTS,
                         List.of(MINIMUM, MAXIMUM, POINT_HASH, TAGS),
-                        ON_RING,
+                        RING_ATTRIBUTES,
                         values -> ring(values, redisKeys(values))),
                 new Dialect(
                         "envoy-redis-maglev",
                         "Envoy: maglev behind the filter redis_proxy",
-                        "as envoy-maglev, with keys hashed by MurmurHash2",
+                        "like envoy-maglev, with keys hashed by MurmurHash2",
                         Proof.FACTS,
                         List.of(TABLE_SIZE, TAGS),
-                        IN_TABLE,
+                        MAGLEV_ATTRIBUTES,
                         values -> maglev(values, redisKeys(values))));
     }
 
-    /** As in Envoy's {@code RedisLoadBalancerContextImpl}. */
+    /** Returns the key hash of Envoy's {@code RedisLoadBalancerContextImpl}. */
     private static PositionHash redisKeys(Values values) {
         PositionHash hash = PositionHash.of(DialectHashes.MURMUR64A_SEED_C70F6907, Space.BITS_64);
         return values.is("hashTagging", "yes") ? hash.withTag(HashTag.BRACES) : hash;
@@ -108,10 +110,10 @@ final class Envoy {
     private static PlacementRule ring(Values values, PositionHash keys) {
         HashFunction points =
                 values.is("hashFunction", MURMUR) ? DialectHashes.MURMUR64A_SEED_C70F6907 : HashFunction.XXH64;
-        int most = values.number("maximumRingSize");
-        if (most > MAX_RING) {
+        int maxSize = values.number("maximumRingSize");
+        if (maxSize > MAX_RING_SIZE) {
             throw new IllegalArgumentException(
-                    "maximumRingSize must be at most " + MAX_RING + " (was " + most + "): lower it");
+                    "maximumRingSize must be at most " + MAX_RING_SIZE + " (was " + maxSize + "): lower it");
         }
         return ring(
                 new EnvoyPoints(
@@ -119,27 +121,25 @@ final class Envoy {
                         LABEL,
                         EnvoyHosts.Order.LISTED,
                         values.number("minimumRingSize"),
-                        most),
+                        maxSize),
                 keys);
     }
 
     static RingRule ring(EnvoyPoints points, PositionHash keys) {
-        return RingRule.of(keys).withPointRule(points).withTie(Tie.FIRST_LISTED).withMaxPoints(2 * MAX_RING);
+        return RingRule.of(keys).withPointRule(points).withTie(Tie.FIRST_LISTED).withMaxPoints(2 * MAX_RING_SIZE);
     }
 
     private static PlacementRule maglev(Values values, PositionHash keys) {
         int size = values.number("tableSize");
-        if (size > MAX_TABLE || !BigInteger.valueOf(size).isProbablePrime(50)) {
+        if (size > MAX_TABLE_SIZE || !BigInteger.valueOf(size).isProbablePrime(50)) {
             throw new IllegalArgumentException(
-                    "tableSize must be a prime number up to " + MAX_TABLE + " (was " + size + "): take another");
+                    "tableSize must be a prime number up to " + MAX_TABLE_SIZE + " (was " + size + "): choose another");
         }
         return new TableRule(keys, new EnvoyMaglev(size));
     }
 
-    /** What is not offered. */
-    static List<Dialects.Refused> refused() {
+    static List<Dialects.Refused> unsupported() {
         return List.of(new Dialects.Refused(
-                "Envoy, hash_balance_factor",
-                "which host is overloaded depends on the requests of the moment: no mapping"));
+                "Envoy, hash_balance_factor", "it depends on current load, so there is no fixed mapping"));
     }
 }

@@ -11,55 +11,55 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active nodes as Envoy and gRPC see them: in an order, each with its part of the whole, in double precision step
- * by step.
+ * The active nodes in Envoy's or gRPC's iteration order, with weights normalized by the same double-precision steps.
  */
 record EnvoyHosts(List<Host> hosts) {
 
     static final String LOCALITY = "locality";
     static final String LOCALITY_WEIGHT = "localityWeight";
 
-    /** A node, and its part of all. */
-    record Host(Node node, double part) {}
+    /** A node and its fraction of the total weight. */
+    record Host(Node node, double normalizedWeight) {}
 
-    /** In which order hosts come. */
+    /** The order in which hosts are iterated. */
     enum Order {
-        /** As they are listed. */
+        /** List order. */
         LISTED,
-        /** As Java's {@code HashMap} gives them out: {@link HashMapOrder}. */
+        /** The iteration order of a Java {@code HashMap}; see {@link HashMapOrder}. */
         HASH_MAP
     }
 
     /**
-     * The active nodes of a topology.
+     * Collects the active nodes of a topology.
      *
-     * @throws IllegalArgumentException if a weight is no whole number, or only some nodes have a weighted locality
+     * @throws IllegalArgumentException if a weight is not an integer, or only some nodes have a weighted locality
      */
     static EnvoyHosts of(Topology topology, Order order) {
         List<Node> active = Listing.active(topology);
-        Map<String, Long> localities = localities(topology);
-        long all = localities.values().stream().mapToLong(Long::longValue).sum();
-        Map<String, Long> sums = new HashMap<>();
+        Map<String, Long> localities = localityWeights(topology);
+        long totalLocalityWeight =
+                localities.values().stream().mapToLong(Long::longValue).sum();
+        Map<String, Long> hostWeightByLocality = new HashMap<>();
         for (Node node : active) {
-            sums.merge(locality(node), IntegerWeight.of(node), Long::sum);
+            hostWeightByLocality.merge(locality(node), IntegerWeight.of(node), Long::sum);
         }
         List<Host> hosts = new ArrayList<>();
         for (Node node : order == Order.LISTED ? active : HashMapOrder.of(active)) {
             String locality = locality(node);
-            double whole = localities.isEmpty() ? 1.0 : (double) localities.getOrDefault(locality, 0L) / all;
-            hosts.add(new Host(node, IntegerWeight.of(node) * whole / sums.getOrDefault(locality, 0L)));
+            double localityShare =
+                    localities.isEmpty() ? 1.0 : (double) localities.getOrDefault(locality, 0L) / totalLocalityWeight;
+            hosts.add(new Host(
+                    node, IntegerWeight.of(node) * localityShare / hostWeightByLocality.getOrDefault(locality, 0L)));
         }
         return new EnvoyHosts(hosts);
     }
 
-    /** The smallest part. */
-    double least() {
-        return hosts.stream().mapToDouble(Host::part).min().orElse(1);
+    double minWeight() {
+        return hosts.stream().mapToDouble(Host::normalizedWeight).min().orElse(1);
     }
 
-    /** The greatest part. */
-    double greatest() {
-        return hosts.stream().mapToDouble(Host::part).max().orElse(0);
+    double maxWeight() {
+        return hosts.stream().mapToDouble(Host::normalizedWeight).max().orElse(0);
     }
 
     private static String locality(Node node) {
@@ -67,8 +67,8 @@ record EnvoyHosts(List<Host> hosts) {
         return locality == null ? "" : locality;
     }
 
-    /** The weights of localities, those without an active node included; empty where they have none. */
-    private static Map<String, Long> localities(Topology topology) {
+    /** Returns each locality's weight, including localities with no active node. Empty if localities are unweighted. */
+    private static Map<String, Long> localityWeights(Topology topology) {
         Map<String, Long> weights = new LinkedHashMap<>();
         for (Node node : topology.nodes()) {
             String weight = node.attribute(LOCALITY_WEIGHT);
@@ -82,14 +82,14 @@ record EnvoyHosts(List<Host> hosts) {
                         LOCALITY_WEIGHT + " of node " + node.quotedId() + " must be a whole number (was \"" + weight
                                 + "\"): correct it; nothing was built");
             }
-            Long before = weights.put(locality(node), Long.valueOf(weight));
-            if (before != null && before != Long.parseLong(weight)) {
+            Long previous = weights.put(locality(node), Long.valueOf(weight));
+            if (previous != null && previous != Long.parseLong(weight)) {
                 throw new RefusedNodeException(
                         node,
                         LOCALITY_WEIGHT,
                         LOCALITY_WEIGHT + " of node " + node.quotedId()
-                                + " must be that of its locality (was " + weight + ", others have " + before
-                                + "): correct it; nothing was built");
+                                + " must be the same throughout its locality (was " + weight + ", others have "
+                                + previous + "): correct it; nothing was built");
             }
         }
         for (Node node : Listing.active(topology)) {
@@ -99,9 +99,8 @@ record EnvoyHosts(List<Host> hosts) {
                         node,
                         LOCALITY,
                         "node " + node.quotedId()
-                                + " must have a locality of a weight above 0, as others have one: give it " + LOCALITY
-                                + " and "
-                                + LOCALITY_WEIGHT + ", or weight 0; nothing was built");
+                                + " must have a locality with a weight above 0, because other nodes do: give it "
+                                + LOCALITY + " and " + LOCALITY_WEIGHT + ", or weight 0; nothing was built");
             }
         }
         return weights;

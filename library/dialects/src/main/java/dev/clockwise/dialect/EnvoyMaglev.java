@@ -13,10 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of Envoy's maglev. In each round every host whose weight allows it takes the next free entry of its
- * permutation; the heaviest does in each round. Hosts come in the order of the bytes of their names.
+ * Builds the lookup table of Envoy's Maglev. In each round, every host that is due according to its weight claims the
+ * next free entry in its permutation; the heaviest host is due in every round. Hosts are ordered by the bytes of their
+ * names.
  *
- * @param size the number of entries, a prime
+ * @param size the table size, a prime
  */
 record EnvoyMaglev(int size) implements TableEntries {
 
@@ -35,23 +36,23 @@ record EnvoyMaglev(int size) implements TableEntries {
     public Node[] entries(Topology topology) {
         EnvoyHosts hosts = EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
         LabelTemplate.Speller speller = Envoy.LABEL.speller(topology);
-        List<Filler> fillers = new ArrayList<>();
+        List<HostCursor> cursors = new ArrayList<>();
         for (EnvoyHosts.Host host : hosts.hosts()) {
-            fillers.add(new Filler(host, speller.text(host.node())));
+            cursors.add(new HostCursor(host, speller.text(host.node())));
         }
-        fillers.sort(Comparator.comparing((Filler filler) -> filler.label, Arrays::compareUnsigned));
-        return filled(fillers, hosts.greatest());
+        cursors.sort(Comparator.comparing((HostCursor cursor) -> cursor.label, Arrays::compareUnsigned));
+        return populate(cursors, hosts.maxWeight());
     }
 
-    private Node[] filled(List<Filler> fillers, double greatest) {
+    private Node[] populate(List<HostCursor> cursors, double maxWeight) {
         @Nullable Node[] table = new Node[size];
         int taken = 0;
         for (long round = 1; taken < size; round++) {
-            for (int i = 0; i < fillers.size() && taken < size; i++) {
-                Filler filler = fillers.get(i);
-                if (round * filler.part >= filler.target) {
-                    filler.target += greatest;
-                    table[filler.nextFree(table)] = filler.node;
+            for (int i = 0; i < cursors.size() && taken < size; i++) {
+                HostCursor cursor = cursors.get(i);
+                if (round * cursor.weight >= cursor.target) {
+                    cursor.target += maxWeight;
+                    table[cursor.nextFree(table)] = cursor.node;
                     taken++;
                 }
             }
@@ -59,18 +60,18 @@ record EnvoyMaglev(int size) implements TableEntries {
         return Arrays.stream(table).toArray(Node[]::new);
     }
 
-    /** A host on its way along its permutation. */
-    private final class Filler {
+    /** A host's current position in its permutation. */
+    private final class HostCursor {
         private final Node node;
-        private final double part;
+        private final double weight;
         private final byte[] label;
         private final long step;
         private long entry;
         private double target;
 
-        Filler(EnvoyHosts.Host host, byte[] label) {
+        HostCursor(EnvoyHosts.Host host, byte[] label) {
             this.node = host.node();
-            this.part = host.part();
+            this.weight = host.normalizedWeight();
             this.label = label;
             this.entry = Long.remainderUnsigned(HashFunction.XXH64.number(label, 0, label.length), size);
             long hash = Hashing.xxh64(1).hashBytesToLong(label);

@@ -14,53 +14,52 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The points of Envoy's ring_hash: {@code label_i}, i from 0, for each host in turn as long as
- * fewer points were made than are due to it and those before.
+ * The point rule of Envoy's ring_hash. Each host in turn gets points labeled {@code label_0}, {@code label_1} and so
+ * on, until the running total reaches the cumulative weighted target.
  *
- * @param hash how a label becomes a point
- * @param label the label without its number
- * @param order in which order the hosts get their points
- * @param least how many points a ring has at least
- * @param most how many it has at most
+ * @param hash maps a label to a point
+ * @param label the label without its numeric suffix
+ * @param order the order in which hosts receive points
+ * @param minRingSize the minimum number of points in the ring
+ * @param maxRingSize the maximum number of points in the ring
  */
-record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order order, int least, int most)
+record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order order, int minRingSize, int maxRingSize)
         implements PointRule {
 
     /**
-     * Checks the sizes.
+     * Validates the sizes.
      *
-     * @throws IllegalArgumentException if the least is above the most
+     * @throws IllegalArgumentException if the minimum exceeds the maximum
      */
     EnvoyPoints {
-        if (least > most) {
-            throw new IllegalArgumentException(
-                    "the least ring size must be at most the greatest (was " + least + ", " + most + "): correct one");
+        if (minRingSize > maxRingSize) {
+            throw new IllegalArgumentException("the minimum ring size must not exceed the maximum (was " + minRingSize
+                    + ", " + maxRingSize + "): correct one");
         }
     }
 
     @Override
     public String canonical() {
-        return "points=" + least + ".." + most + " label=" + label + "_{i} hash=" + hash + " hosts="
+        return "points=" + minRingSize + ".." + maxRingSize + " label=" + label + "_{i} hash=" + hash + " hosts="
                 + order.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
     public Maker maker(Topology topology) {
         EnvoyHosts hosts = EnvoyHosts.of(topology, order);
-        double scale = Math.min(Math.ceil(hosts.least() * least) / hosts.least(), most);
+        double scale = Math.min(Math.ceil(hosts.minWeight() * minRingSize) / hosts.minWeight(), maxRingSize);
         Map<String, Long> counts = new HashMap<>();
-        double due = 0;
-        long made = 0;
+        double targetTotal = 0;
+        long generated = 0;
         for (EnvoyHosts.Host host : hosts.hosts()) {
-            due += scale * host.part();
-            long count = Math.max(0, (long) Math.ceil(due) - made);
+            targetTotal += scale * host.normalizedWeight();
+            long count = Math.max(0, (long) Math.ceil(targetTotal) - generated);
             counts.put(host.node().id(), count);
-            made += count;
+            generated += count;
         }
         return new LabelMaker(label.speller(topology), counts);
     }
 
-    /** Makes points of labels. */
     private final class LabelMaker implements Maker {
         private final LabelTemplate.Speller speller;
         private final Map<String, Long> counts;
@@ -76,13 +75,13 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
         }
 
         @Override
-        public void make(Node node, int count, Consumer<Position> into) {
+        public void make(Node node, int count, Consumer<Position> consumer) {
             byte[] text = speller.text(node);
             for (int i = 0; i < count; i++) {
-                byte[] number = ("_" + i).getBytes(StandardCharsets.US_ASCII);
-                byte[] numbered = Arrays.copyOf(text, text.length + number.length);
-                System.arraycopy(number, 0, numbered, text.length, number.length);
-                hash.positions(numbered, 0, numbered.length, 1, into);
+                byte[] suffix = ("_" + i).getBytes(StandardCharsets.US_ASCII);
+                byte[] numbered = Arrays.copyOf(text, text.length + suffix.length);
+                System.arraycopy(suffix, 0, numbered, text.length, suffix.length);
+                hash.positions(numbered, 0, numbered.length, 1, consumer);
             }
         }
 

@@ -6,15 +6,16 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * Jump consistent hash as its paper has it, by multiplication in double precision, over nodes numbered as they are
- * listed; after the owner come those that are listed next. Lamping and Veach, arXiv 1406.2294.
+ * Jump consistent hash exactly as published (Lamping and Veach, arXiv 1406.2294), using double-precision
+ * multiplication. Nodes are numbered in list order, and replicas go to the following nodes.
  *
- * <p>It differs from a division, Guava's and the native one, for about one key in 10^8 with a million nodes.
+ * <p>Guava and the native rule use division instead. With a million nodes, the results differ for about one key in
+ * 10^8.
  */
 record FloatJump() implements Ranking {
 
     private static final long MULTIPLIER = 2862933555777941757L;
-    private static final double GREATEST_DRAW = 1L << 31;
+    private static final double MAX_DRAW = 1L << 31;
 
     @Override
     public String canonical() {
@@ -26,7 +27,7 @@ record FloatJump() implements Ranking {
         return Kind.NUMBERED;
     }
 
-    /** One, for it knows no weights. */
+    /** Returns 1, because jump hashing ignores weights. */
     @Override
     public BigDecimal weight(Node node) {
         return BigDecimal.ONE;
@@ -34,18 +35,19 @@ record FloatJump() implements Ranking {
 
     @Override
     public Ranker ranker(List<Node> listed) {
-        int nodes = listed.size();
-        return (position, key, offset, length, count) -> Ch3Ranking.from(number(position, nodes), nodes, count);
+        int nodeCount = listed.size();
+        return (position, key, offset, length, count) ->
+                Ch3Ranking.consecutiveIndexes(bucket(position, nodeCount), nodeCount, count);
     }
 
-    private static int number(long position, int nodes) {
+    private static int bucket(long position, int nodeCount) {
         long state = position;
         double last = -1;
         double next = 0;
-        while (next < nodes) {
+        while (next < nodeCount) {
             last = next;
             state = state * MULTIPLIER + 1;
-            next = Math.floor((last + 1) * (GREATEST_DRAW / ((state >>> 33) + 1)));
+            next = Math.floor((last + 1) * (MAX_DRAW / ((state >>> 33) + 1)));
         }
         return (int) last;
     }

@@ -12,10 +12,10 @@ import dev.clockwise.placement.RankedRule;
 import java.util.List;
 import java.util.Map;
 
-/** The consistent hash of Guava over buckets numbered as they are listed. */
+/** The dialect for Guava's {@code Hashing.consistentHash}, with one bucket per node in list order. */
 final class Guava {
 
-    /** Hashes by their names in Guava, as the 64 bits that {@code HashCode.asLong} gives. */
+    /** Hashes by their Guava names, reduced to 64 bits as by {@code HashCode.asLong}. */
     private static final Map<String, PositionHash> HASHES = Map.of(
             "murmur3_128",
             PositionHash.of(HashFunction.MURMUR3_128, DigestCut.first(8).littleEndian(), Space.BITS_64),
@@ -31,8 +31,8 @@ final class Guava {
                 "jump consistent hashing over the buckets; each node is a bucket",
                 Proof.RUN,
                 List.of(Dialect.Parameter.choice(
-                        "hash", "the hash of keys, which the caller chooses", "murmur3_128", "farmHashFingerprint64")),
-                List.of(Attribute.number("the number of the bucket")),
+                        "hash", "the key hash that the caller uses", "murmur3_128", "farmHashFingerprint64")),
+                List.of(Attribute.number("the bucket number")),
                 values -> new RankedRule(KeyHashes.get(HASHES, values.get("hash")), new JumpRanking())));
     }
 }

@@ -19,25 +19,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules of HAProxy. Each places the bytes that it hashes, and not all of what was asked for is hashed:
+ * Dialects for HAProxy. The key is the part of the request that HAProxy actually hashes:
  *
  * <ul>
- *   <li>{@code balance hdr(X)}: the header up to its first comma; where that is empty, servers take turns;
- *   <li>{@code balance hash req.fhdr(x)}: the whole header;
- *   <li>{@code balance uri}: the URI up to "?" unless {@code whole} is set; {@code len N} cuts it first; {@code depth
- *       N} ends it before its slash N + 1.
+ *   <li>{@code balance hdr(X)}: the header up to its first comma. If that is empty, HAProxy uses round robin.
+ *   <li>{@code balance hash req.fhdr(x)}: the whole header.
+ *   <li>{@code balance uri}: the URI up to "?", unless {@code whole} is set. {@code len N} truncates it first, and
+ *       {@code depth N} ends it before slash N + 1.
  * </ul>
  *
- * <p>Servers that are disabled, down, backups or of weight 0 weigh 0 here; they keep their place in the list.
+ * <p>Disabled, down and backup servers are modeled with weight 0 and keep their position in the list.
  */
 final class Haproxy {
 
     private static final String DEFAULT = "default";
 
-    /** The function none of what the converter of this name makes of a key. */
-    private static final String CONVERTED = "xxh32";
+    /** Represents HAProxy's hash function {@code none} applied to the output of its {@code xxh32} converter. */
+    private static final String XXH32_CONVERTER = "xxh32";
 
-    /** The hash functions without and with avalanche. */
+    /** The hash functions without the avalanche modifier. */
     private static final Map<String, PositionHash> PLAIN = KeyHashes.named(
             "sdbm",
             DialectHashes.SDBM,
@@ -47,7 +47,7 @@ final class Haproxy {
             DialectHashes.WT6,
             "crc32",
             HashFunction.CRC32,
-            CONVERTED,
+            XXH32_CONVERTER,
             HashFunction.XXH32);
 
     private static final Map<String, PositionHash> AVALANCHE = KeyHashes.named(
@@ -58,14 +58,16 @@ final class Haproxy {
 
     private static final Attribute SERVER_ID = new Attribute(
             HaproxyIds.SERVER_ID,
-            "the number after id in the server's line; else the first from its place in the list on",
+            "the id in the server's line; defaults to the first unused number from its list position on",
             false);
 
     private static final Attribute GUID =
-            new Attribute("guid", "the server's guid, where points are made from it", false);
+            new Attribute("guid", "the server's guid, if points are derived from it", false);
 
-    private static final Attribute LISTED = new Attribute(
-            "order", "the server's place in the list, from 0: it decides the ids that are left out, and ties", false);
+    private static final Attribute LIST_ORDER = new Attribute(
+            "order",
+            "the server's zero-based position in the list, which determines default ids and breaks ties",
+            false);
 
     private Haproxy() {}
 
@@ -74,62 +76,65 @@ final class Haproxy {
                 new Dialect(
                         "haproxy-consistent",
                         "HAProxy to 2.9, and 3.x since October 2025: hash-type consistent",
-                        "16 points for each unit of weight, made from the server's id; the nearest point",
+                        "16 points per unit of weight, derived from the server's id; a key belongs to"
+                                + " the nearest point",
                         Proof.RUN,
                         List.of(
                                 function("sdbm avalanche"),
                                 avalanche(),
                                 hashKey("id", "id32", "addr", "addr-port", "guid")),
-                        List.of(LISTED, SERVER_ID, Attribute.SERVER, GUID),
+                        List.of(LIST_ORDER, SERVER_ID, Attribute.SERVER, GUID),
                         values -> ring(values, HashKey.parse(values.get("hashKey")))),
                 new Dialect(
                         "haproxy-3.0",
                         "HAProxy 3.0.0 and later until October 2025: hash-type consistent",
-                        "as haproxy-consistent with other points, since the server's id is mixed twice",
+                        "like haproxy-consistent, but with different points because the server's id is"
+                                + " mixed twice",
                         Proof.RUN,
                         List.of(function("sdbm avalanche"), avalanche(), hashKey("id", "addr", "addr-port")),
-                        List.of(LISTED, SERVER_ID, Attribute.SERVER),
+                        List.of(LIST_ORDER, SERVER_ID, Attribute.SERVER),
                         values -> ring(
                                 values,
                                 values.is("hashKey", "id") ? HashKey.MIXED_ID : HashKey.parse(values.get("hashKey")))),
                 new Dialect(
                         "haproxy-map",
                         "HAProxy: hash-type map-based, its default",
-                        "hash modulo the sum of the weights, which take smooth turns in a table",
+                        "hash modulo the sum of the weights, in a table filled by smooth weighted round robin",
                         Proof.RUN,
                         List.of(function("sdbm"), avalanche()),
                         List.of(Attribute.ORDER),
-                        values -> new TableRule(keyHash(values, PLAIN), new SmoothTurns())));
+                        values -> new TableRule(keyHash(values, PLAIN), new HaproxyMapTable())));
     }
 
-    private static Parameter function(String standard) {
-        List<String> words = new ArrayList<>(PLAIN.keySet());
-        words.add(0, DEFAULT);
+    private static Parameter function(String defaultFunction) {
+        List<String> choices = new ArrayList<>(PLAIN.keySet());
+        choices.add(0, DEFAULT);
         return Parameter.choice(
                 "function",
-                "the hash function of hash-type; the default is " + standard
-                        + "; xxh32 is none after the converter xxh32",
-                words.toArray(String[]::new));
+                "the hash function of hash-type; defaults to " + defaultFunction
+                        + "; xxh32 means the function none after the xxh32 converter",
+                choices.toArray(String[]::new));
     }
 
     private static Parameter avalanche() {
-        return Parameter.choice("avalanche", "whether avalanche follows a function that is named", "no", "yes");
+        return Parameter.choice(
+                "avalanche", "whether the avalanche modifier follows an explicit function", "no", "yes");
     }
 
-    private static Parameter hashKey(String... words) {
-        return Parameter.choice("hashKey", "the hash-key of the servers: what their points are made from", words);
+    private static Parameter hashKey(String... choices) {
+        return Parameter.choice("hashKey", "the servers' hash-key, from which their points are derived", choices);
     }
 
-    /** The hash of keys, where the default function is sdbm as these have it. */
-    private static PositionHash keyHash(Values values, Map<String, PositionHash> standard) {
+    /** Returns the key hash. The default function is the sdbm variant in {@code defaultHashes}. */
+    private static PositionHash keyHash(Values values, Map<String, PositionHash> defaultHashes) {
         boolean avalanche = values.is("avalanche", "yes");
-        if (avalanche && values.is("function", CONVERTED)) {
+        if (avalanche && values.is("function", XXH32_CONVERTER)) {
             throw new IllegalArgumentException(
-                    "avalanche after the function none was not proved (both were asked for): leave one out");
+                    "avalanche with the function none is not verified (both were requested): omit one");
         }
         Map<String, PositionHash> hashes = avalanche ? AVALANCHE : PLAIN;
         return values.is("function", DEFAULT)
-                ? KeyHashes.get(avalanche ? AVALANCHE : standard, "sdbm")
+                ? KeyHashes.get(avalanche ? AVALANCHE : defaultHashes, "sdbm")
                 : KeyHashes.get(hashes, values.get("function"));
     }
 
@@ -142,10 +147,8 @@ final class Haproxy {
                 .withTie(Tie.FIRST_LISTED);
     }
 
-    /** What is not offered. */
-    static List<Dialects.Refused> refused() {
+    static List<Dialects.Refused> unsupported() {
         return List.of(new Dialects.Refused(
-                "HAProxy, hash-balance-factor",
-                "which server is full depends on the requests of the moment: no mapping"));
+                "HAProxy, hash-balance-factor", "it depends on current load, so there is no fixed mapping"));
     }
 }

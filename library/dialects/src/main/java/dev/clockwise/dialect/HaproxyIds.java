@@ -10,48 +10,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The ids of HAProxy's servers: those that are given, and those that it gives. */
+/** Determines HAProxy's numeric server ids, both explicit and automatically assigned. */
 final class HaproxyIds {
 
-    /** The greatest weight of a server. */
-    static final int MOST_WEIGHT = 256;
+    /** HAProxy's maximum server weight. */
+    static final int MAX_WEIGHT = 256;
 
-    /** The attribute that holds the number of a server. */
+    /** The attribute that contains an explicit server id. */
     static final String SERVER_ID = "serverId";
 
     private HaproxyIds() {}
 
     /**
-     * The id of each node of a topology, drained ones included, by node id. HAProxy goes through its list with a number
-     * that starts from 1 and is raised at every server; a server without an id raises it to the first that no server
-     * has, and takes that.
+     * Returns the server id of every node, including drained ones, keyed by node id. HAProxy keeps a counter that
+     * starts at 1 and increases with each server. A server without an explicit id advances it to the next unused value
+     * and takes that.
      *
-     * @throws IllegalArgumentException if an id cannot be, or two servers have it, or one has neither an id nor a place
+     * @throws IllegalArgumentException if an id is invalid or duplicated, or a node has neither an id nor an order
      */
     static Map<String, Integer> of(Topology topology) {
         List<Node> listed = Listing.of(topology);
         Map<String, Integer> ids = new HashMap<>();
-        Set<Integer> taken = new HashSet<>();
+        Set<Integer> usedIds = new HashSet<>();
         for (Node node : listed) {
-            String given = node.attribute(SERVER_ID);
-            if (given == null) {
+            String explicitId = node.attribute(SERVER_ID);
+            if (explicitId == null) {
                 continue;
             }
-            if (!given.matches("[1-9]\\d{0,9}") || Long.parseLong(given) > Integer.MAX_VALUE) {
+            if (!explicitId.matches("[1-9]\\d{0,9}") || Long.parseLong(explicitId) > Integer.MAX_VALUE) {
                 throw new RefusedNodeException(
                         node,
                         SERVER_ID,
                         "serverId of node " + node.quotedId()
-                                + " must be an integer from 1 to " + Integer.MAX_VALUE + " (was \"" + given
+                                + " must be an integer from 1 to " + Integer.MAX_VALUE + " (was \"" + explicitId
                                 + "\"): give it the server's id; nothing was built");
             }
-            ids.put(node.id(), Integer.valueOf(given));
-            if (!taken.add(Integer.valueOf(given))) {
+            ids.put(node.id(), Integer.valueOf(explicitId));
+            if (!usedIds.add(Integer.valueOf(explicitId))) {
                 throw new RefusedNodeException(
                         node,
                         SERVER_ID,
-                        "serverId of node " + node.quotedId() + " must be its own (was " + given
-                                + ", which another has): correct one; nothing was built");
+                        "serverId of node " + node.quotedId() + " must be unique (was " + explicitId
+                                + ", which another node has): correct one; nothing was built");
             }
         }
         int next = 1;
@@ -62,14 +62,14 @@ final class HaproxyIds {
                             node,
                             Listing.ORDER,
                             "node " + node.quotedId()
-                                    + " must have order or serverId, as HAProxy numbers servers by place (it has neither): give"
-                                    + " it one; nothing was built");
+                                    + " must have order or serverId, because HAProxy numbers servers by position"
+                                    + " (it has neither): give it one; nothing was built");
                 }
-                while (taken.contains(next)) {
+                while (usedIds.contains(next)) {
                     next++;
                 }
                 ids.put(node.id(), next);
-                taken.add(next);
+                usedIds.add(next);
             }
             next++;
         }

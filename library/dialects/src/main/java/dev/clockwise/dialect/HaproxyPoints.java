@@ -17,89 +17,88 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The points of HAProxy's servers: 16 for each unit of weight, of which point {@code i} is HAProxy's mixing of a number
- * of the server's plus {@code i}.
+ * HAProxy's point rule: 16 points per unit of weight, where point {@code i} is HAProxy's integer hash of the server's
+ * seed plus {@code i}.
  *
- * @param hashKey what the number is made from
+ * @param hashKey what the seed is derived from
  */
 record HaproxyPoints(HashKey hashKey) implements PointRule {
 
-    private static final int POINTS = 16;
+    private static final int POINTS_PER_WEIGHT = 16;
 
-    /** By so many the numbers of servers lie apart whose ids are neighbours: the greatest weight times the points. */
-    private static final int APART = HaproxyIds.MOST_WEIGHT * POINTS;
+    /** The distance between the seeds of consecutive ids, equal to the maximum number of points per server. */
+    private static final int ID_STRIDE = HaproxyIds.MAX_WEIGHT * POINTS_PER_WEIGHT;
 
     private static final LabelTemplate SERVER = LabelTemplate.parse("{server}");
     private static final Pattern ADDRESS =
             Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})(?::(\\d{1,5}))?");
 
-    /** What the number of a server is made from. */
+    /** The source of a server's seed. */
     enum HashKey {
-        /** Its id. */
+        /** The server id. */
         ID,
-        /** Its id, mixed: HAProxy 3.0.0 and later until October 2025. */
+        /** The hashed server id, as in HAProxy releases from 3.0.0 until October 2025. */
         MIXED_ID,
-        /** Its id with the order of its bytes reversed, mixed. */
+        /** The byte-reversed server id, hashed. */
         ID32,
-        /** Its address. */
+        /** The IP address. */
         ADDR,
-        /** Its address and port. */
+        /** The IP address and port. */
         ADDR_PORT,
-        /** Its guid. */
+        /** The guid. */
         GUID;
 
-        /** The one that HAProxy has this word for. */
-        static HashKey parse(String word) {
-            return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+        /** Parses a value of HAProxy's {@code hash-key} option. */
+        static HashKey parse(String keyword) {
+            return valueOf(keyword.toUpperCase(Locale.ROOT).replace('-', '_'));
         }
 
-        boolean isMadeFromId() {
+        boolean usesId() {
             return this == ID || this == MIXED_ID || this == ID32;
         }
     }
 
     @Override
     public String canonical() {
-        return "points=" + POINTS + " haproxy-key=" + hashKey.name().toLowerCase(Locale.ROOT);
+        return "points=" + POINTS_PER_WEIGHT + " haproxy-key=" + hashKey.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
     public Maker maker(Topology topology) {
-        return new NumberMaker(topology);
+        return new SeedPointGenerator(topology);
     }
 
-    /** Makes points from the numbers of servers. */
-    private final class NumberMaker implements Maker {
+    private final class SeedPointGenerator implements Maker {
         private final Map<String, Integer> ids;
         private final LabelTemplate.Speller server;
 
-        NumberMaker(Topology topology) {
-            ids = hashKey.isMadeFromId() ? HaproxyIds.of(topology) : Map.of();
+        SeedPointGenerator(Topology topology) {
+            ids = hashKey.usesId() ? HaproxyIds.of(topology) : Map.of();
             server = SERVER.speller(topology);
         }
 
         @Override
         public long count(Node node) {
-            int unused = number(node); // refuses here what has no number
-            return POINTS * IntegerWeight.of(node, HaproxyIds.MOST_WEIGHT);
+            int unused = seed(node); // throws if the node has no seed
+            return POINTS_PER_WEIGHT * IntegerWeight.of(node, HaproxyIds.MAX_WEIGHT);
         }
 
         @Override
-        public void make(Node node, int count, Consumer<Position> into) {
-            int number = number(node);
+        public void make(Node node, int count, Consumer<Position> consumer) {
+            int seed = seed(node);
             for (int i = 0; i < count; i++) {
-                into.accept(Position.of(Integer.toUnsignedLong(HaproxyHash.fullHash(number + i))));
+                consumer.accept(Position.of(Integer.toUnsignedLong(HaproxyHash.fullHash(seed + i))));
             }
         }
 
         @Override
         public String name(Node node, int index) {
-            return Integer.toUnsignedString(number(node)) + " + " + index;
+            return Integer.toUnsignedString(seed(node)) + " + " + index;
         }
 
-        private int number(Node node) {
+        private int seed(Node node) {
             return switch (hashKey) {
-                case ID -> id(node) * APART;
+                case ID -> id(node) * ID_STRIDE;
                 case MIXED_ID -> HaproxyHash.fullHash(id(node));
                 case ID32 -> HaproxyHash.fullHash(Integer.reverseBytes(id(node)));
                 case ADDR -> HaproxyHash.fullHash(octets(address(node)));
@@ -112,21 +111,22 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         }
 
         private int id(Node node) {
-            return Objects.requireNonNull(ids.get(node.id()), "a node of the topology");
+            return Objects.requireNonNull(ids.get(node.id()), "the node is not in the topology");
         }
 
         private Matcher address(Node node) {
             String text = new String(server.text(node), StandardCharsets.UTF_8);
             Matcher address = ADDRESS.matcher(text);
             if (!address.matches()) {
-                throw refusal(node, "server", "an IPv4 address and a port as its server, as in 10.0.0.1:80", text);
+                throw missingAttribute(
+                        node, "server", "an IPv4 address and a port as its server, as in 10.0.0.1:80", text);
             }
             return address;
         }
 
         private int port(Node node, Matcher address) {
             if (address.group(5) == null) {
-                throw refusal(node, "server", "a port in its server, as in 10.0.0.1:80", address.group());
+                throw missingAttribute(node, "server", "a port in its server, as in 10.0.0.1:80", address.group());
             }
             return Integer.parseInt(address.group(5));
         }
@@ -134,14 +134,14 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         private int guid(Node node) {
             String guid = node.attribute("guid");
             if (guid == null) {
-                throw refusal(node, "guid", "guid", "none");
+                throw missingAttribute(node, "guid", "guid", "none");
             }
             byte[] bytes = guid.getBytes(StandardCharsets.UTF_8);
             return (int) HashFunction.XXH32.number(bytes, 0, bytes.length);
         }
     }
 
-    /** The octets of an address as a number, the first of them the lowest. */
+    /** Packs the octets of an IPv4 address in little-endian order. */
     private static int octets(Matcher address) {
         int octets = 0;
         for (int i = 4; i > 0; i--) {
@@ -150,11 +150,12 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         return octets;
     }
 
-    private static RefusedNodeException refusal(Node node, String field, String wanted, String was) {
+    private static RefusedNodeException missingAttribute(Node node, String field, String expected, String actual) {
         return new RefusedNodeException(
                 node,
                 field,
-                "node " + node.quotedId() + " must have " + wanted + ", as its points are made from it (was \"" + was
-                        + "\"): give it that; nothing was built");
+                "node " + node.quotedId() + " must have " + expected
+                        + ", because its points are derived from it (was \"" + actual
+                        + "\"): add it; nothing was built");
     }
 }

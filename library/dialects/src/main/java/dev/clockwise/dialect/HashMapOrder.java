@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The order in which Java's {@code HashMap} gives out servers whose keys are lists of one socket address: gRPC's {@code
- * EquivalentAddressGroup}. The hash codes of its keys decide it, so a map with keys of the same hash codes has it too.
+ * Reproduces the order in which gRPC iterates over servers: that of a Java {@code HashMap} keyed by
+ * {@code EquivalentAddressGroup}. The order depends only on hash codes and insertion order, so stand-in keys with the
+ * same hash codes suffice.
  */
 final class HashMapOrder {
 
@@ -27,7 +28,7 @@ final class HashMapOrder {
 
     private static final Pattern UNRESOLVED = Pattern.compile("([^/]+)/<unresolved>:(\\d{1,5})", Pattern.DOTALL);
 
-    /** A key with a hash code of its own. */
+    /** A stand-in key with a precomputed hash code. */
     private record Key(String text, int hash) {
 
         @Override
@@ -44,10 +45,10 @@ final class HashMapOrder {
     private HashMapOrder() {}
 
     /**
-     * The nodes in that order.
+     * Returns the nodes in {@code HashMap} iteration order.
      *
-     * @param listed the nodes as they are listed
-     * @throws IllegalArgumentException if one has a socket address that is neither IPv4 nor unresolved
+     * @param listed the nodes in list order
+     * @throws IllegalArgumentException if a socket address is neither IPv4 nor unresolved
      */
     static List<Node> of(List<Node> listed) {
         LabelTemplate.Speller socket = SOCKET.speller(Topology.of(listed.toArray(Node[]::new)));
@@ -55,19 +56,24 @@ final class HashMapOrder {
         for (Node node : listed) {
             String text = new String(socket.text(node), StandardCharsets.UTF_8);
             Key key = new Key(text, hashOfList(node, text));
-            List<Node> same = map.getOrDefault(key, new ArrayList<>());
-            same.add(node);
-            map.put(key, same); // computeIfAbsent would give another order: it puts a new key first in its bucket
+            List<Node> nodesWithKey = map.getOrDefault(key, new ArrayList<>());
+            nodesWithKey.add(node);
+            map.put(
+                    key,
+                    nodesWithKey); // computeIfAbsent would change the order, because it inserts at the head of a bucket
         }
         return map.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The hash code of a list of one element. */
+    /** Returns the hash code of a list that contains only this address. */
     private static int hashOfList(Node node, String address) {
         return 31 + hash(node, address);
     }
 
-    /** The hash code of a socket address: that of the address, or of the name in lower case, plus the port. */
+    /**
+     * Reproduces {@code InetSocketAddress.hashCode()}: the hash of the IP address or lowercase host name, plus the
+     * port.
+     */
     private static int hash(Node node, String text) {
         Matcher resolved = RESOLVED.matcher(text);
         if (resolved.matches()) {

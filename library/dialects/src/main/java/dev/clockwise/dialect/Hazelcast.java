@@ -8,7 +8,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotTableRule;
 import java.util.List;
 
-/** How Hazelcast chooses the partition of a key. */
+/** The dialect for Hazelcast's mapping of keys to partitions. */
 final class Hazelcast {
 
     private Hazelcast() {}
@@ -17,9 +17,9 @@ final class Hazelcast {
         return List.of(new Dialect(
                 "hazelcast",
                 "Hazelcast 5.5, keys of type String",
-                "murmur3 modulo the number of partitions, which the nodes name as slots",
+                "murmur3 modulo the number of partitions; nodes list their partitions as slots",
                 Proof.RUN,
-                List.of(Parameter.number("partitions", "how many partitions there are", 271)),
+                List.of(Parameter.number("partitions", "the number of partitions", 271)),
                 List.of(),
                 values -> new SlotTableRule(PositionHash.of(
                         DialectHashes.MURMUR3_31_LENGTH_PREFIX, Space.modulus(values.number("partitions"))))));

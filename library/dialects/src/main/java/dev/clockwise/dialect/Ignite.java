@@ -11,7 +11,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RankedRule;
 import java.util.List;
 
-/** How Apache Ignite gives keys to partitions, and partitions to nodes. */
+/** The dialect for Apache Ignite's mapping of keys to partitions and partitions to nodes. */
 final class Ignite {
 
     private static final int MAX_PARTITIONS = 65_000;
@@ -22,15 +22,17 @@ final class Ignite {
         return List.of(new Dialect(
                 "ignite",
                 "Apache Ignite 2.17: RendezvousAffinityFunction, keys of type String",
-                "Java's hash code modulo the number of partitions; for each the nodes draw,"
-                        + " and the lowest has it,"
-                        + " the next are its backups",
+                "Java's hash code modulo the number of partitions; each partition goes to the node with"
+                        + " the lowest rendezvous score, and its backups to the next lowest",
                 Proof.RUN,
-                List.of(Parameter.number("partitions", "how many partitions there are", 1024)),
+                List.of(Parameter.number("partitions", "the number of partitions", 1024)),
                 List.of(
-                        new Attribute("consistentId", "the node's consistent id, a text; else the id is that", false),
                         new Attribute(
-                                "uuid", "the node's own id, which decides between equal draws; else ids do", false)),
+                                "consistentId", "the node's consistent id as a string; defaults to the id", false),
+                        new Attribute(
+                                "uuid",
+                                "the node's UUID, which breaks ties between equal scores; defaults to id order",
+                                false)),
                 values -> rule(values.number("partitions"))));
     }
 
@@ -39,8 +41,8 @@ final class Ignite {
             throw new IllegalArgumentException("partitions of ignite must be from 1 to " + MAX_PARTITIONS + " (was "
                     + partitions + "): lower them");
         }
-        boolean power = Integer.bitCount(partitions) == 1;
-        HashFunction hash = power ? DialectHashes.JAVA_HASH_CODE_SPREAD : DialectHashes.JAVA_HASH_CODE_ABS;
+        boolean isPowerOfTwo = Integer.bitCount(partitions) == 1;
+        HashFunction hash = isPowerOfTwo ? DialectHashes.JAVA_HASH_CODE_SPREAD : DialectHashes.JAVA_HASH_CODE_ABS;
         return new RankedRule(PositionHash.of(hash, Space.modulus(partitions)), new IgniteRanking());
     }
 }

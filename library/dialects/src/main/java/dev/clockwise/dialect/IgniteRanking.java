@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rendezvous of Apache Ignite: each node draws for a partition, by the hash code of its consistent id, and the
- * lowest draw wins as a signed number. Weights are ignored.
+ * Apache Ignite's rendezvous hashing. Each node is scored from the partition and the hash code of its consistent id,
+ * and the lowest signed score wins. Weights are ignored.
  */
 record IgniteRanking() implements Ranking {
 
     private static final String CONSISTENT_ID = "consistentId";
-    private static final String UUID_OF_NODE = "uuid";
+    private static final String UUID_ATTRIBUTE = "uuid";
 
     @Override
     public String canonical() {
@@ -38,11 +38,11 @@ record IgniteRanking() implements Ranking {
 
     @Override
     public Ranker ranker(List<Node> listed) {
-        int[] codes = listed.stream().mapToInt(IgniteRanking::code).toArray();
+        int[] idHashes = listed.stream().mapToInt(IgniteRanking::idHash).toArray();
         List<UUID> uuids = uuids(listed);
         return (position, key, offset, length, count) -> {
-            Comparator<Integer> order = Comparator.comparingLong(number -> draw(codes[number], (int) position));
-            return IntStream.range(0, codes.length)
+            Comparator<Integer> order = Comparator.comparingLong(index -> score(idHashes[index], (int) position));
+            return IntStream.range(0, idHashes.length)
                     .boxed()
                     .sorted(uuids.isEmpty() ? order : order.thenComparing(uuids::get))
                     .mapToInt(Integer::intValue)
@@ -51,42 +51,42 @@ record IgniteRanking() implements Ranking {
         };
     }
 
-    private static int code(Node node) {
-        String given = node.attribute(CONSISTENT_ID);
-        Utf8 text = Utf8.of(given == null ? node.id() : given);
+    private static int idHash(Node node) {
+        String consistentId = node.attribute(CONSISTENT_ID);
+        Utf8 text = Utf8.of(consistentId == null ? node.id() : consistentId);
         return (int) DialectHashes.JAVA_HASH_CODE.number(text.bytes(), 0, text.length());
     }
 
-    /** The own ids of all nodes; none where one of them has none. */
+    /** Returns the UUIDs of all nodes, or an empty list if any node lacks one. */
     private static List<UUID> uuids(List<Node> listed) {
-        return listed.stream().allMatch(node -> node.attribute(UUID_OF_NODE) != null)
+        return listed.stream().allMatch(node -> node.attribute(UUID_ATTRIBUTE) != null)
                 ? listed.stream().map(IgniteRanking::uuid).toList()
                 : List.of();
     }
 
     private static UUID uuid(Node node) {
-        @Nullable String text = node.attribute(UUID_OF_NODE);
+        @Nullable String text = node.attribute(UUID_ATTRIBUTE);
         try {
             return UUID.fromString(String.valueOf(text));
         } catch (IllegalArgumentException e) {
             throw new RefusedNodeException(
                     node,
-                    UUID_OF_NODE,
+                    UUID_ATTRIBUTE,
                     "uuid of node " + node.quotedId() + " must be a UUID, as Ignite prints it (was \"" + text
                             + "\"): correct it, or leave it out; nothing was built",
                     e);
         }
     }
 
-    /** Thomas Wang's hash of 64 bits: the partition above, the hash code below. */
-    private static long draw(int code, int partition) {
-        long draw = (code & 0xffffffffL) | ((long) partition << 32);
-        draw = ~draw + (draw << 21);
-        draw ^= draw >>> 24;
-        draw += (draw << 3) + (draw << 8);
-        draw ^= draw >>> 14;
-        draw += (draw << 2) + (draw << 4);
-        draw ^= draw >>> 28;
-        return draw + (draw << 31);
+    /** Applies Thomas Wang's 64-bit hash to the partition (high word) and id hash (low word). */
+    private static long score(int idHash, int partition) {
+        long hash = (idHash & 0xffffffffL) | ((long) partition << 32);
+        hash = ~hash + (hash << 21);
+        hash ^= hash >>> 24;
+        hash += (hash << 3) + (hash << 8);
+        hash ^= hash >>> 14;
+        hash += (hash << 2) + (hash << 4);
+        hash ^= hash >>> 28;
+        return hash + (hash << 31);
     }
 }

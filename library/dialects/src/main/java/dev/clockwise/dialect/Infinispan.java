@@ -7,7 +7,7 @@ import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
-/** How Infinispan chooses the segment of a key. */
+/** The dialect for Infinispan's mapping of keys to segments. */
 final class Infinispan {
 
     private Infinispan() {}
@@ -16,9 +16,9 @@ final class Infinispan {
         return List.of(new Dialect(
                 "infinispan",
                 "Infinispan 15.2: HashFunctionPartitioner",
-                "a draft of murmur3 divided by the size of a segment; the nodes name their segments as slots",
+                "a pre-release murmur3 divided by the segment size; nodes list their segments as slots",
                 Proof.RUN,
-                List.of(Parameter.number("segments", "how many segments there are", 256)),
+                List.of(Parameter.number("segments", "the number of segments", 256)),
                 List.of(),
                 values -> SegmentRule.of(
                         PositionHash.of(DialectHashes.MURMUR3_DRAFT_31_SEED_9001, Space.bits(31)),

@@ -3,41 +3,40 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 
-/** Weights of systems that know only whole ones. */
+/** Validates node weights for systems that support only integer weights. */
 final class IntegerWeight {
 
     private IntegerWeight() {}
 
     /**
-     * The weight of a node.
+     * Returns a node's weight as an integer.
      *
-     * @throws IllegalArgumentException if it is no whole number
+     * @throws IllegalArgumentException if it has a fractional part
      */
     static long of(Node node) {
         if (node.weight().scale() > 0) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.WEIGHT,
-                    "weight of node " + node.quotedId()
-                            + " must be a whole number, as the other system knows no others (was "
+                    "weight of node " + node.quotedId() + " must be a whole number, as the other system requires (was "
                             + node.weight().toPlainString() + "): scale all weights up; nothing was built");
         }
         return node.weight().longValueExact();
     }
 
     /**
-     * The weight of a node, where the other system knows none above {@code most}.
+     * Returns a node's weight as an integer of at most {@code max}.
      *
-     * @throws IllegalArgumentException if it is no whole number, or greater
+     * @throws IllegalArgumentException if it has a fractional part or is too large
      */
-    static long of(Node node, int most) {
+    static long of(Node node, int max) {
         long weight = of(node);
-        if (weight > most) {
+        if (weight > max) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.WEIGHT,
-                    "weight of node " + node.quotedId() + " must be at most " + most
-                            + ", the greatest that the other system takes (was " + weight
+                    "weight of node " + node.quotedId() + " must be at most " + max
+                            + ", the other system's maximum (was " + weight
                             + "): scale all weights down; nothing was built");
         }
         return weight;

@@ -8,7 +8,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** How a producer of Apache Kafka chooses the partition of a record. */
+/** The dialect for the Apache Kafka producer's partitioning of keyed records. */
 final class Kafka {
 
     private Kafka() {}
@@ -20,7 +20,7 @@ final class Kafka {
                 "murmur2 modulo the number of partitions; each node is a partition",
                 Proof.RUN,
                 List.of(),
-                List.of(Attribute.number("the number of the partition")),
+                List.of(Attribute.number("the partition number")),
                 values -> new TableRule(
                         PositionHash.of(DialectHashes.MURMUR2_31_SEED_9747B28C, Space.bits(31)), ListFill.SERVERS)));
     }

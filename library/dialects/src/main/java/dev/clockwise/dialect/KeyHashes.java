@@ -9,17 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Hashes by the words of the systems that use them, as positions in the space of 32-bit numbers. */
+/** 32-bit key hashes, indexed by the names that other systems give them. */
 final class KeyHashes {
 
-    /** The first four bytes of MD5, little-endian: what ketama means by MD5. */
+    /** Ketama's MD5: the first four digest bytes, little-endian. */
     static final PositionHash MD5_WORD =
             PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32));
 
     /** Bits 16 to 30 of CRC-32. */
     static final PositionHash CRC15 = PositionHash.of(DialectHashes.CRC15, Space.bits(15));
 
-    /** Those of libhashkit, which libmemcached and PHP use; the first is their default. */
+    /** The hashes of libhashkit, used by libmemcached and PHP. The first is the default. */
     static final Map<String, PositionHash> LIBHASHKIT = named(
             "default", DialectHashes.ONE_AT_A_TIME,
             "md5", HashFunction.MD5,
@@ -32,7 +32,7 @@ final class KeyHashes {
             "murmur", DialectHashes.MURMUR2_32_LENGTH_SEED,
             "murmur3", DialectHashes.MURMUR3_32_LENGTH_SEED);
 
-    /** Those of twemproxy; the first is its default. */
+    /** The hashes of twemproxy. The first is the default. */
     static final Map<String, PositionHash> TWEMPROXY = named(
             "fnv1a_64", DialectHashes.FNV1A_64_LOW32_SIGNED,
             "one_at_a_time", DialectHashes.ONE_AT_A_TIME,
@@ -47,7 +47,7 @@ final class KeyHashes {
             "murmur", DialectHashes.MURMUR2_32_LENGTH_SEED,
             "jenkins", DialectHashes.LOOKUP3_SEED_13);
 
-    /** Those of spymemcached. */
+    /** The hashes of spymemcached. */
     static final Map<String, PositionHash> SPYMEMCACHED = named(
             "NATIVE_HASH", DialectHashes.JAVA_HASH_CODE,
             "CRC_HASH", DialectHashes.CRC15,
@@ -57,7 +57,7 @@ final class KeyHashes {
             "FNV1A_32_HASH", DialectHashes.FNV1A_32_UTF16,
             "KETAMA_HASH", HashFunction.MD5);
 
-    /** Those of xmemcached. */
+    /** The hashes of xmemcached. */
     static final Map<String, PositionHash> XMEMCACHED = named(
             "NATIVE_HASH", DialectHashes.JAVA_HASH_CODE,
             "CRC32_HASH", DialectHashes.CRC15,
@@ -75,38 +75,39 @@ final class KeyHashes {
 
     private KeyHashes() {}
 
-    /** A hash in the space of 32-bit numbers: MD5 by its first word, others whole. */
+    /** Returns a 32-bit position hash that uses the whole digest, except for MD5, which uses {@link #MD5_WORD}. */
     static PositionHash of(HashFunction function) {
         return function == HashFunction.MD5 ? MD5_WORD : PositionHash.of(function, Space.bits(32));
     }
 
-    /** Words and functions by turns. */
-    static Map<String, PositionHash> named(Object... wordsAndFunctions) {
+    /** Builds an ordered map from alternating names and hash functions. */
+    static Map<String, PositionHash> named(Object... namesAndFunctions) {
         Map<String, PositionHash> hashes = new LinkedHashMap<>();
-        for (int i = 0; i < wordsAndFunctions.length; i += 2) {
-            hashes.put((String) wordsAndFunctions[i], of((HashFunction) wordsAndFunctions[i + 1]));
+        for (int i = 0; i < namesAndFunctions.length; i += 2) {
+            hashes.put((String) namesAndFunctions[i], of((HashFunction) namesAndFunctions[i + 1]));
         }
         return hashes;
     }
 
-    /** The hash of a word that a parameter allows. */
-    static PositionHash get(Map<String, PositionHash> hashes, String word) {
-        PositionHash hash = hashes.get(word);
+    /** Looks up a hash by a name that has already been validated. */
+    static PositionHash get(Map<String, PositionHash> hashes, String hashName) {
+        PositionHash hash = hashes.get(hashName);
         if (hash == null) {
-            throw new IllegalStateException("no hash " + word + " among " + hashes.keySet());
+            throw new IllegalStateException("no hash " + hashName + " among " + hashes.keySet());
         }
         return hash;
     }
 
-    /** A parameter that chooses one of these hashes, the first where it is left out. */
-    static Dialect.Parameter parameter(String name, String words, Map<String, PositionHash> hashes) {
-        return Dialect.Parameter.choice(name, words, hashes.keySet().toArray(String[]::new));
+    /** Creates a parameter that selects one of the hashes and defaults to the first. */
+    static Dialect.Parameter parameter(String name, String description, Map<String, PositionHash> hashes) {
+        return Dialect.Parameter.choice(name, description, hashes.keySet().toArray(String[]::new));
     }
 
-    /** A parameter that chooses one of these hashes, {@code standard} where it is left out. */
-    static Dialect.Parameter parameter(String name, String words, Map<String, PositionHash> hashes, String standard) {
-        Stream<String> others = hashes.keySet().stream().filter(word -> !word.equals(standard));
+    /** Creates a parameter that selects one of the hashes and has the given default. */
+    static Dialect.Parameter parameter(
+            String name, String description, Map<String, PositionHash> hashes, String defaultHash) {
+        Stream<String> others = hashes.keySet().stream().filter(hashName -> !hashName.equals(defaultHash));
         return Dialect.Parameter.choice(
-                name, words, Stream.concat(Stream.of(standard), others).toArray(String[]::new));
+                name, description, Stream.concat(Stream.of(defaultHash), others).toArray(String[]::new));
     }
 }

@@ -12,19 +12,19 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The rules of libmemcached, which the clients of many languages wrap, and of the first libketama. */
+/** Dialects for libmemcached, which many languages' clients wrap, and for the original libketama. */
 final class Libmemcached {
 
-    /** Points of a server without weights. */
-    private static final int POINTS = 100;
+    /** The number of points per server in the unweighted ring. */
+    private static final int UNWEIGHTED_POINTS = 100;
 
-    /** Points of a server on average with weights. */
+    /** The average number of points per server in the weighted ring. */
     static final int WEIGHTED_POINTS = 160;
 
     private static final String LABEL = "{server:short}-{i}";
-    private static final Parameter HASH = KeyHashes.parameter("hash", "the hash of keys", KeyHashes.LIBHASHKIT);
-    private static final Parameter PREFIX = Parameter.text(
-            "prefix", "the namespace, where HASH_WITH_PREFIX_KEY has it hashed before each key; else none");
+    private static final Parameter HASH = KeyHashes.parameter("hash", "the key hash", KeyHashes.LIBHASHKIT);
+    private static final Parameter PREFIX =
+            Parameter.text("prefix", "the namespace that HASH_WITH_PREFIX_KEY prepends to each key, if any");
 
     private Libmemcached() {}
 
@@ -41,15 +41,15 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama",
                         "libmemcached 1.1: CONSISTENT or KETAMA distribution",
-                        "100 points a server, hashed as keys are; as soon as one weighs more than"
-                                + " 1, the weighted ring of MD5"
-                                + " points with the same hash of keys",
+                        "100 points per server, using the key hash; if any weight exceeds 1, the"
+                                + " weighted MD5 ring with the same key hash",
                         Proof.RUN,
                         List.of(
                                 HASH,
                                 Parameter.optional(
                                         "pointHash",
-                                        "the hash of points, where it was set before that of keys; else that one",
+                                        "the point hash, if it was set before the key hash; defaults to"
+                                                + " the key hash",
                                         KeyHashes.LIBHASHKIT.keySet()),
                                 PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -57,7 +57,7 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama-weighted",
                         "libmemcached 1.1: KETAMA_WEIGHTED; PHP memcached: OPT_LIBKETAMA_COMPATIBLE",
-                        "160 MD5 points a server on average, by weight in single precision",
+                        "160 MD5 points per server on average, weighted in single precision",
                         Proof.RUN,
                         List.of(weightedHash(), PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -65,7 +65,7 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama-spy",
                         "libmemcached 1.1: CONSISTENT_KETAMA_SPY",
-                        "as libmemcached-ketama, its labels begin with a slash and always have the port",
+                        "like libmemcached-ketama, but labels start with a slash and always include the port",
                         Proof.RUN,
                         List.of(
                                 weightedHash(),
@@ -76,20 +76,16 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-virtual-bucket",
                         "libmemcached 1.1: VIRTUAL_BUCKET distribution",
-                        "the bits common to the hash and the number of buckets less one are the"
-                                + " bucket, which the map gives"
-                                + " to a server; unless the number is a power of two, some buckets have no keys",
+                        "the hash masked with the bucket count minus 1 selects a bucket, which the map"
+                                + " assigns to a server; unless the count is a power of two, some buckets get no keys",
                         Proof.RUN,
-                        List.of(
-                                HASH,
-                                Parameter.text("map", "the number of the server of each bucket, as in 0,1,2,0"),
-                                PREFIX),
+                        List.of(HASH, Parameter.text("map", "the server index of each bucket, as in 0,1,2,0"), PREFIX),
                         List.of(Attribute.SERVER, Attribute.ORDER),
-                        values -> new TableRule(keyHash(values), new BucketFill(values.get("map")))),
+                        values -> new TableRule(keyHash(values), new VirtualBucketTable(values.get("map")))),
                 new Dialect(
                         "libketama",
-                        "libketama, the first ketama (Last.fm)",
-                        "160 MD5 points a server on average, by weight; labels always have the port",
+                        "libketama, the original ketama (Last.fm)",
+                        "160 MD5 points per server on average, weighted; labels always include the port",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -97,9 +93,9 @@ final class Libmemcached {
                                 .withCount(RoundedPointCount.SHARE_MIXED)));
     }
 
-    /** The hash of keys where MD5 is the usual one. */
+    /** Creates the key hash parameter with MD5 as its default. */
     private static Parameter weightedHash() {
-        return KeyHashes.parameter("hash", "the hash of keys", KeyHashes.LIBHASHKIT, "md5");
+        return KeyHashes.parameter("hash", "the key hash", KeyHashes.LIBHASHKIT, "md5");
     }
 
     private static PositionHash keyHash(Values values) {
@@ -115,7 +111,7 @@ final class Libmemcached {
         PositionHash points = values.is("pointHash", "")
                 ? keyHash(values)
                 : KeyHashes.get(KeyHashes.LIBHASHKIT, values.get("pointHash"));
-        return new LightOrHeavyRule(light(LABEL, keyHash(values), points), weighted(LABEL, keyHash(values)));
+        return new WeightSwitchRule(unweighted(LABEL, keyHash(values), points), weighted(LABEL, keyHash(values)));
     }
 
     private static PlacementRule spy(Values values) {
@@ -123,14 +119,14 @@ final class Libmemcached {
         RingRule weighted = weighted(label, keyHash(values));
         return values.is("weighted", "yes")
                 ? weighted
-                : new LightOrHeavyRule(light(label, keyHash(values), keyHash(values)), weighted);
+                : new WeightSwitchRule(unweighted(label, keyHash(values), keyHash(values)), weighted);
     }
 
-    private static RingRule light(String label, PositionHash keys, PositionHash points) {
+    private static RingRule unweighted(String label, PositionHash keys, PositionHash points) {
         return RingRule.of(points)
                 .withKeyHash(keys)
                 .withLabel(label)
-                .withPoints(POINTS)
+                .withPoints(UNWEIGHTED_POINTS)
                 .withCount(WeightCount.FIXED)
                 .withTie(Tie.FIRST_LISTED);
     }
@@ -139,7 +135,9 @@ final class Libmemcached {
         return md5Ring(label, keys).withCount(RoundedPointCount.SHARE_SINGLE);
     }
 
-    /** A ring of MD5 points, four a label, on average {@value #WEIGHTED_POINTS} a server. */
+    /**
+     * Creates a ketama ring with four MD5 points per label and a base of {@value #WEIGHTED_POINTS} points per server.
+     */
     static RingRule md5Ring(String label, PositionHash keys) {
         return RingRule.of(KeyHashes.MD5_WORD)
                 .withKeyHash(keys)

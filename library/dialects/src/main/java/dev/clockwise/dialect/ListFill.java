@@ -15,31 +15,31 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * A table that is a list of servers, each once or as often as it weighs.
+ * A lookup table that simply lists the servers, each either once or once per unit of weight.
  *
- * @param order how the list is sorted
- * @param repeats how often a server stands in it
+ * @param order how the servers are sorted
+ * @param repeats how often each server appears
  */
 public record ListFill(Order order, Repeats repeats) implements TableEntries {
 
-    /** The servers as listed, each once. */
+    /** Each server once, in list order. */
     static final ListFill SERVERS = new ListFill(Order.LISTED, Repeats.ONCE);
 
-    /** The servers as listed, each as often as it weighs. */
+    /** Each server once per unit of weight, in list order. */
     static final ListFill BY_WEIGHT = new ListFill(Order.LISTED, Repeats.BY_WEIGHT);
 
     private static final LabelTemplate NAME = LabelTemplate.firstOf("{name}", "{unix}:", "{server:short}");
 
-    /** How a list of servers is sorted. */
+    /** The order of servers in the table. */
     public enum Order {
-        /** As it is listed. */
+        /** The order of the configured server list. */
         LISTED {
             @Override
             List<Node> of(Topology topology) {
                 return Listing.active(topology);
             }
         },
-        /** By the length of names, then by their bytes: twemproxy. */
+        /** By name length and then by name bytes, as in twemproxy. */
         NAME_LENGTH {
             @Override
             List<Node> of(Topology topology) {
@@ -50,7 +50,7 @@ public record ListFill(Order order, Repeats repeats) implements TableEntries {
                                 .thenComparing(name, Arrays::compareUnsigned));
             }
         },
-        /** By the bytes of hosts, then by port: libmemcached with its hosts sorted. */
+        /** By host bytes and then by port, as in libmemcached with host sorting enabled. */
         HOST_AND_PORT {
             @Override
             List<Node> of(Topology topology) {
@@ -73,11 +73,11 @@ public record ListFill(Order order, Repeats repeats) implements TableEntries {
         }
     }
 
-    /** How often a server stands in a list. */
+    /** How often a server appears in the table. */
     public enum Repeats {
-        /** Once, whatever its weight. */
+        /** Once, regardless of weight. */
         ONCE,
-        /** As often as it weighs, which must be a whole number. */
+        /** Once per unit of weight. Weights must be integers. */
         BY_WEIGHT
     }
 
@@ -91,12 +91,12 @@ public record ListFill(Order order, Repeats repeats) implements TableEntries {
     public long size(Topology topology) {
         long size = 0;
         for (Node node : Listing.active(topology)) {
-            size += times(node);
+            size += repeatCount(node);
         }
         return size;
     }
 
-    private long times(Node node) {
+    private long repeatCount(Node node) {
         return repeats == Repeats.ONCE ? 1 : IntegerWeight.of(node);
     }
 
@@ -104,7 +104,7 @@ public record ListFill(Order order, Repeats repeats) implements TableEntries {
     public Node[] entries(Topology topology) {
         List<Node> entries = new ArrayList<>();
         for (Node node : order.of(topology)) {
-            entries.addAll(Collections.nCopies((int) times(node), node));
+            entries.addAll(Collections.nCopies((int) repeatCount(node), node));
         }
         return entries.toArray(Node[]::new);
     }

@@ -12,13 +12,10 @@ import dev.clockwise.placement.RankedRule;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/**
- * The rules of mcrouter. It hashes the routing part of a key, which ends before "|#|", with the salt of the route
- * behind it.
- */
+/** Dialects for mcrouter. The hashed key is the routing part (everything before "|#|") followed by the route's salt. */
 final class Mcrouter {
 
-    private static final PositionHash KEYS = PositionHash.of(DialectHashes.MURMUR64A_SEED_F9F198EF, Space.BITS_64);
+    private static final PositionHash KEY_HASH = PositionHash.of(DialectHashes.MURMUR64A_SEED_F9F198EF, Space.BITS_64);
 
     private Mcrouter() {}
 
@@ -27,20 +24,22 @@ final class Mcrouter {
                 new Dialect(
                         "mcrouter-ch3",
                         "mcrouter: Ch3, its default",
-                        "a number of the list by the bits of MurmurHash64A; weights are ignored",
+                        "a list index selected by the bits of MurmurHash64A; weights are ignored",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER),
-                        values -> new RankedRule(KEYS, new Ch3Ranking())),
+                        values -> new RankedRule(KEY_HASH, new Ch3Ranking())),
                 new Dialect(
                         "mcrouter-weighted-ch3",
                         "mcrouter: WeightedCh3",
-                        "Ch3 of the key, then of the key and a number, until one takes it; weights are from 0 to 1",
+                        "Ch3, retried with a numeric suffix until a server accepts the key; weights"
+                                + " range from 0 to 1",
                         Proof.FACTS,
                         List.of(),
                         List.of(Attribute.ORDER),
                         values -> new PerTopologyRule(
-                                List.of("weighted-ch3"), topology -> new KeyedRule(KEYS, WeightedCh3.of(topology)))),
+                                List.of("weighted-ch3"),
+                                topology -> new KeyedRule(KEY_HASH, WeightedCh3.of(topology)))),
                 new Dialect(
                         "mcrouter-crc32",
                         "mcrouter: Crc32",
@@ -52,7 +51,7 @@ final class Mcrouter {
                 new Dialect(
                         "mcrouter-rendezvous",
                         "mcrouter: Rendezvous",
-                        "the server that draws the highest; weights are ignored",
+                        "the server with the highest score; weights are ignored",
                         Proof.FACTS,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -60,7 +59,8 @@ final class Mcrouter {
                 new Dialect(
                         "mcrouter-weighted-rendezvous",
                         "mcrouter: WeightedRendezvous",
-                        "the server that draws the highest by weight; not mcrouter-rendezvous where weights are equal",
+                        "the server with the highest weighted score; differs from mcrouter-rendezvous"
+                                + " even with equal weights",
                         Proof.FACTS,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -69,13 +69,12 @@ final class Mcrouter {
 
     private static PlacementRule rendezvous(boolean weighted) {
         return new RankedRule(
-                PositionHash.of(DialectHashes.MURMUR64A_SEED_A205B064, Space.BITS_64), new McrouterDraws(weighted));
+                PositionHash.of(DialectHashes.MURMUR64A_SEED_A205B064, Space.BITS_64),
+                new McrouterRendezvous(weighted));
     }
 
-    /** What is not offered. */
-    static List<Dialects.Refused> refused() {
+    static List<Dialects.Refused> unsupported() {
         return List.of(new Dialects.Refused(
-                "mcrouter, ConstShard",
-                "keys name their own server by its number; where they do not, it is mcrouter-ch3"));
+                "mcrouter, ConstShard", "keys contain their server's number; keys without one follow mcrouter-ch3"));
     }
 }

@@ -16,21 +16,21 @@ import dev.clockwise.placement.Tie;
 import java.util.List;
 
 /**
- * The rules of nginx ({@code hash} in an upstream).
+ * Dialects for the {@code hash} directive of an nginx upstream.
  *
- * <p>Servers take turns, by no rule, for requests whose key is empty, and for those that have met servers which are
- * down 21 times: at points of the ring that follow each other, or in rounds of rehashing. In the ring a server that is
- * down weighs 0 here, so that the next point's server is met; a point of another server at the very position of one of
- * its is then met too, where nginx has dropped it.
+ * <p>nginx falls back to round robin, which is not reproduced, for an empty key and after 21 attempts that hit down
+ * servers. In the ring, a down server is modeled with weight 0, so its keys go to the next point. One difference
+ * remains: if another server has a point at exactly the same position, this dialect uses it, whereas nginx has
+ * discarded it.
  */
 final class Nginx {
 
-    private static final int POINTS = 160;
+    private static final int POINTS_PER_WEIGHT = 160;
 
     private static final Attribute DOWN = new Attribute(
-            Rehash.DOWN,
-            "the weight of a server that is down, which weighs 0 here: keys that meet it are hashed again; without"
-                    + " it a server that weighs 0 does not count",
+            NginxRehash.DOWN,
+            "the original weight of a down server, whose weight is then set to 0: its keys are rehashed;"
+                    + " without this attribute, a server with weight 0 is ignored",
             false);
 
     private Nginx() {}
@@ -40,23 +40,23 @@ final class Nginx {
                 new Dialect(
                         "nginx-consistent",
                         "nginx: hash … consistent",
-                        "160 points for each unit of weight, each the CRC-32 of the server and the point before",
+                        "160 points per unit of weight, each the CRC-32 of the server and the previous point",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> crcChains(POINTS)),
+                        values -> crcChains(POINTS_PER_WEIGHT)),
                 new Dialect(
                         "nginx-hash",
                         "nginx: hash without consistent",
-                        "bits 16 to 30 of the CRC-32 of the key, modulo the sum of the weights; hashed again where a"
-                                + " server is down",
+                        "bits 16 to 30 of the key's CRC-32, modulo the sum of the weights; rehashed if"
+                                + " the server is down",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER, DOWN),
                         values -> new PerTopologyRule(List.of("crc15 with rehash"), Nginx::hash)));
     }
 
-    /** A ring of chains of CRC-32, with so many points for each unit of weight. */
+    /** Creates a ring of chained CRC-32 points with the given number per unit of weight. */
     static PlacementRule crcChains(int points) {
         return RingRule.of(PositionHash.of(HashFunction.CRC32, Space.bits(32)))
                 .withPointRule(new CrcChain(points))
@@ -65,17 +65,15 @@ final class Nginx {
 
     private static PlacementRule hash(Topology topology) {
         for (Node node : topology.nodes()) {
-            if (node.attribute(Rehash.DOWN) != null) {
-                return new KeyedRule(KeyHashes.of(DialectHashes.CRC15), Rehash.of(topology));
+            if (node.attribute(NginxRehash.DOWN) != null) {
+                return new KeyedRule(KeyHashes.of(DialectHashes.CRC15), NginxRehash.of(topology));
             }
         }
         return new TableRule(KeyHashes.of(DialectHashes.CRC15), ListFill.BY_WEIGHT);
     }
 
-    /** What is not offered. */
-    static List<Dialects.Refused> refused() {
+    static List<Dialects.Refused> unsupported() {
         return List.of(new Dialects.Refused(
-                "nginx, stream module: hash",
-                "its program was not run; its source reads as that of nginx-hash and nginx-consistent"));
+                "nginx, stream module: hash", "not verified; its source matches nginx-hash and nginx-consistent"));
     }
 }

@@ -20,16 +20,16 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The rules of packages of npm, for Node.js. */
+/** Dialects for Node.js packages from npm. */
 final class Npm {
 
-    private static final Space WORD = Space.bits(32);
+    private static final Space SPACE_32 = Space.bits(32);
 
     private static final PositionHash SHA1_WORD =
-            PositionHash.of(HashFunction.SHA1, DigestCut.first(4).littleEndian(), WORD);
+            PositionHash.of(HashFunction.SHA1, DigestCut.first(4).littleEndian(), SPACE_32);
 
     private static final PositionHash NODE_HASHRING =
-            PositionHash.of(DialectHashes.MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF, WORD);
+            PositionHash.of(DialectHashes.MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF, SPACE_32);
 
     private static final PositionHash MD5_WHOLE = PositionHash.of(HashFunction.MD5, Space.bits(128));
 
@@ -43,30 +43,31 @@ final class Npm {
         return List.of(
                 new Dialect(
                         "npm-hashring",
-                        "hashring 3.2 of npm",
-                        "40 digests cut in four a server on average, by weight in double precision",
+                        "npm hashring 3.2",
+                        "40 digests of 4 points each per server on average, weighted in double precision",
                         Proof.RUN,
                         List.of(
-                                Parameter.choice("algorithm", "the digest of points and keys", "md5", "sha1"),
+                                Parameter.choice("algorithm", "the digest for points and keys", "md5", "sha1"),
                                 Parameter.choice(
                                         "defaultPort",
-                                        "the port that labels leave out, as \"default port\"",
+                                        "the \"default port\" option: the port that labels omit",
                                         "none",
                                         "11211"),
-                                Parameter.number("vnodeCount", "digests a server, as \"vnode count\"", 40),
+                                Parameter.number("vnodeCount", "the \"vnode count\" option: digests per server", 40),
                                 Parameter.number(
-                                        "replicas", "points of a digest; 3 for {compatibility: \"hash_ring\"}", 4),
+                                        "replicas", "points per digest; 3 for {compatibility: \"hash_ring\"}", 4),
                                 Parameter.choice(
                                         "vnodes",
-                                        "how vnodeCount is meant: on average, or as the vnodes of a server of weight 1",
+                                        "whether vnodeCount is an average (shared) or a count per unit"
+                                                + " of weight (own)",
                                         "shared",
                                         "own")),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         Npm::hashring),
                 new Dialect(
                         "npm-memcached",
-                        "memcached 2.2 of npm",
-                        "as npm-hashring with 11211 as the default port",
+                        "npm memcached 2.2",
+                        "like npm-hashring, with 11211 as the default port",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -74,55 +75,57 @@ final class Npm {
                                 .withCount(RoundedPointCount.SHARE_DOUBLE)),
                 new Dialect(
                         "npm-ketama",
-                        "ketama 1.0 of npm",
-                        "50 points × weight a server, rounded, in the order of signed numbers; it is no ketama",
+                        "npm ketama 1.0",
+                        "50 points per unit of weight, rounded, in signed order; not compatible with"
+                                + " ketama despite its name",
                         Proof.RUN,
-                        List.of(Parameter.choice("hashFn", "the digest of points and keys", "sha1", "md5")),
+                        List.of(Parameter.choice("hashFn", "the digest for points and keys", "sha1", "md5")),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         Npm::ketama),
                 new Dialect(
                         "npm-node-hashring",
-                        "node-hashring 1.0 of npm",
-                        "80 points a server; a key belongs to the point before it; it knows no weights",
+                        "npm node-hashring 1.0",
+                        "80 points per server; a key belongs to the preceding point; weights are ignored",
                         Proof.RUN,
-                        List.of(Parameter.number("virtualNodes", "points a server", 80)),
+                        List.of(Parameter.number("virtualNodes", "points per server", 80)),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> fixed(NODE_HASHRING, values.number("virtualNodes"))
+                        values -> unweightedRing(NODE_HASHRING, values.number("virtualNodes"))
                                 .withLabel("{server}.{i}")
                                 .withTie(Tie.FIRST_LISTED)),
                 new Dialect(
                         "npm-consistent-hashing",
-                        "consistent-hashing 0.3 of npm",
-                        "160 points a server, of whole MD5 digests; a key belongs to the point before it; it knows no"
-                                + " weights",
+                        "npm consistent-hashing 0.3",
+                        "160 points per server, using full MD5 digests; a key belongs to the preceding"
+                                + " point; weights are ignored",
                         Proof.RUN,
-                        List.of(Parameter.number("replicas", "points a server", 160)),
+                        List.of(Parameter.number("replicas", "points per server", 160)),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> fixed(MD5_WHOLE, values.number("replicas"))
+                        values -> unweightedRing(MD5_WHOLE, values.number("replicas"))
                                 .withLabel("{server}:{i}")
                                 .withTie(Tie.LAST_LISTED)),
                 new Dialect(
                         "npm-memjs",
-                        "memjs 1.3 of npm",
-                        "the absolute value of Java's hash of text, modulo the number of servers; it knows no weights",
+                        "npm memjs 1.3",
+                        "the absolute value of Java's string hash code, modulo the number of servers;"
+                                + " weights are ignored",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.ORDER),
                         values -> new TableRule(KeyHashes.of(DialectHashes.JAVA_HASH_CODE_ABS), ListFill.SERVERS)),
                 new Dialect(
                         "npm-cluster-key-slot",
-                        "cluster-key-slot 1.1 of npm, which ioredis uses",
-                        "the slots of Redis Cluster, which the nodes name; but where a key has {} before another },"
-                                + " the part between them is hashed, where Redis hashes the whole key",
+                        "npm cluster-key-slot 1.1, used by ioredis",
+                        "Redis Cluster slots, listed by the nodes; but if a key has {} before another },"
+                                + " the part between them is hashed, whereas Redis hashes the whole key",
                         Proof.RUN,
                         List.of(),
                         List.of(),
                         values -> new SlotTableRule(PositionHash.REDIS_CLUSTER.withTag(SKIPS_EMPTY))),
                 new Dialect(
                         "npm-jumphash",
-                        "jumphash 0.2 of npm, with text keys",
-                        "jump consistent hash of the first 8 bytes of SHA-1, over the nodes as listed; it knows no"
-                                + " weights",
+                        "npm jumphash 0.2, with string keys",
+                        "jump consistent hash of the first 8 bytes of SHA-1, over the nodes in list"
+                                + " order; weights are ignored",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER),
@@ -141,14 +144,15 @@ final class Npm {
 
     private static PlacementRule ketama(Values values) {
         HashFunction function = values.is("hashFn", "md5") ? HashFunction.MD5 : HashFunction.SHA1;
-        return RingRule.of(PositionHash.of(function, DigestCut.first(4), WORD).withSigned(true))
+        return RingRule.of(
+                        PositionHash.of(function, DigestCut.first(4), SPACE_32).withSigned(true))
                 .withLabel("{server}\0{i+1}")
                 .withPoints(50)
                 .withCount(RoundedPointCount.PRODUCT_ROUNDED)
                 .withTie(Tie.FIRST_LISTED);
     }
 
-    private static RingRule fixed(PositionHash hash, int points) {
+    private static RingRule unweightedRing(PositionHash hash, int points) {
         return RingRule.of(hash).withPoints(points).withCount(WeightCount.FIXED).withBoundary(Boundary.AT_OR_BEFORE);
     }
 }

@@ -20,7 +20,7 @@ import dev.clockwise.placement.Tie;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The consistent hash of Apache Pekko, which is that of Akka. */
+/** The dialect for the {@code ConsistentHash} class of Apache Pekko and Akka. */
 final class Pekko {
 
     private static final String NAME = "name";
@@ -31,13 +31,14 @@ final class Pekko {
         return List.of(new Dialect(
                 "pekko",
                 "Apache Pekko 1.1: ConsistentHash; Akka 2.6 has the same code",
-                "virtual nodes made from the hash of the node's text; keys of type String and byte[] hash differently",
+                "virtual nodes derived from the hash of the node's toString(); String and byte[] keys"
+                        + " hash differently",
                 Proof.RUN,
                 List.of(
-                        Parameter.number("virtualNodesFactor", "how many points a node has", 10),
+                        Parameter.number("virtualNodesFactor", "points per node", 10),
                         Parameter.choice("keys", "the type of keys", "String", "bytes")),
                 List.of(
-                        new Attribute(NAME, "the text that the node's toString gives; else the id is that", false),
+                        new Attribute(NAME, "the result of the node's toString(); defaults to the id", false),
                         Attribute.TIE_ORDER),
                 Pekko::ring));
     }
@@ -52,9 +53,9 @@ final class Pekko {
     }
 
     /**
-     * Points by mixing the numbers from 1 into the hash of a node's text.
+     * Generates points by mixing the numbers 1 to {@code factor} into the hash of a node's name.
      *
-     * @param factor how many points a node has
+     * @param factor the number of points per node
      */
     private record VirtualNodes(int factor) implements PointRule {
 
@@ -72,12 +73,12 @@ final class Pekko {
                 }
 
                 @Override
-                public void make(Node node, int count, Consumer<Position> into) {
+                public void make(Node node, int count, Consumer<Position> consumer) {
                     Utf8 text = Utf8.of(text(node));
                     int hash = (int) DialectHashes.MURMUR3_DRAFT_32_UTF16.number(text.bytes(), 0, text.length());
                     for (int i = 0; i < count; i++) {
                         int signed = Murmur3Draft.scalaPair(hash, i + 1);
-                        into.accept(Position.of(Integer.toUnsignedLong(signed ^ Integer.MIN_VALUE)));
+                        consumer.accept(Position.of(Integer.toUnsignedLong(signed ^ Integer.MIN_VALUE)));
                     }
                 }
 

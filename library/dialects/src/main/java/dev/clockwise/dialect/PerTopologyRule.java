@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A rule that is made of a topology, since its drained nodes count too.
+ * A rule that is constructed separately for each topology, for dialects in which drained nodes also affect placement.
  *
- * @param words what it is, whatever the topology
- * @param maker makes it
+ * @param canonicalOptions the topology-independent description used in fingerprints
+ * @param factory creates the rule for a topology
  */
-record PerTopologyRule(List<String> words, Function<Topology, PlacementRule> maker) implements PlacementRule {
+record PerTopologyRule(List<String> canonicalOptions, Function<Topology, PlacementRule> factory)
+        implements PlacementRule {
 
     @Override
     public String type() {
@@ -22,12 +23,12 @@ record PerTopologyRule(List<String> words, Function<Topology, PlacementRule> mak
 
     @Override
     public List<String> canonical() {
-        return words;
+        return canonicalOptions;
     }
 
     @Override
     public PlacementRule resolve(Topology topology) {
-        return maker.apply(topology);
+        return factory.apply(topology);
     }
 
     @Override

@@ -14,7 +14,7 @@ import dev.clockwise.placement.TableRule;
 import dev.clockwise.placement.Tie;
 import java.util.List;
 
-/** The rules of Perl's Cache::Memcached and Cache::Memcached::Fast. */
+/** Dialects for Perl's Cache::Memcached and Cache::Memcached::Fast. */
 final class Perl {
 
     private static final TableRule MODULO = new TableRule(KeyHashes.CRC15, ListFill.BY_WEIGHT);
@@ -33,8 +33,8 @@ final class Perl {
                 new Dialect(
                         "perl-cache-memcached",
                         "Cache::Memcached 1.30",
-                        "bits 16 to 30 of CRC-32 modulo the sum of weights, over the servers as listed, each as often"
-                                + " as it weighs",
+                        "bits 16 to 30 of CRC-32 modulo the sum of weights, over the servers in list"
+                                + " order, repeated by weight",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.ORDER),
@@ -42,13 +42,13 @@ final class Perl {
                 new Dialect(
                         "perl-cache-memcached-fast",
                         "Cache::Memcached::Fast 0.28",
-                        "without ketama_points as perl-cache-memcached; with them that many points × weight a server,"
-                                + " each the CRC-32 of the server and the point before it",
+                        "without ketama_points, like perl-cache-memcached; otherwise that many points"
+                                + " per unit of weight, each the CRC-32 of the server and the previous point",
                         Proof.RUN,
                         List.of(
                                 Parameter.choice(
                                         "distribution", "whether ketama_points is above 0", "modulo", "ketama"),
-                                Parameter.number("ketamaPoints", "ketama_points, where that is chosen", 150)),
+                                Parameter.number("ketamaPoints", "ketama_points, if the distribution is ketama", 150)),
                         List.of(Attribute.SERVER, Attribute.ORDER),
                         Perl::fast));
     }
@@ -59,7 +59,8 @@ final class Perl {
         }
         int points = values.number("ketamaPoints");
         return RingRule.of(CRC32)
-                .withPointRule(new ChainedPoints(CRC32, HOST_AND_PORT, ChainedPoints.Links.AFTER_LABEL, points, COUNT))
+                .withPointRule(
+                        new ChainedPoints(CRC32, HOST_AND_PORT, ChainedPoints.ChainInput.AFTER_LABEL, points, COUNT))
                 .withTie(Tie.FIRST_LISTED);
     }
 }

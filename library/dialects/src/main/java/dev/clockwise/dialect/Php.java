@@ -17,10 +17,13 @@ import dev.clockwise.placement.Tie;
 import java.util.List;
 import java.util.Map;
 
-/** The rules of PHP's extension memcache, and of Predis, a client of Redis. The extension memcached is libmemcached. */
+/**
+ * Dialects for PHP's memcache extension and the Predis Redis client. The memcached extension uses the libmemcached
+ * dialects.
+ */
 final class Php {
 
-    private static final Map<String, PositionHash> MEMCACHE =
+    private static final Map<String, PositionHash> MEMCACHE_HASHES =
             KeyHashes.named("crc32", HashFunction.CRC32, "fnv", DialectHashes.FNV1A_32_SIGNED);
 
     private static final int BUCKETS = 1024;
@@ -31,33 +34,34 @@ final class Php {
         return List.of(
                 new Dialect(
                         "php-memcache",
-                        "memcache 4.0 of PECL; it replaces bytes up to 0x20 of a key by _ and cuts it after 250,"
-                                + " before it hashes",
-                        "bits 16 to 30 of the hash, with 1 for 0, modulo the sum of weights; consistent: hash modulo"
-                                + " 1024 buckets, which a ring of 160 points × weight a server gives to these",
+                        "PECL memcache 4.0, which replaces key bytes up to 0x20 with _ and truncates"
+                                + " keys to 250 bytes before hashing",
+                        "standard: bits 16 to 30 of the hash (0 becomes 1) modulo the sum of weights;"
+                                + " consistent: hash modulo 1024 buckets, assigned by a ring with 160 points per"
+                                + " unit of weight",
                         Proof.RUN,
                         List.of(
                                 Parameter.choice("hashStrategy", "memcache.hash_strategy", "consistent", "standard"),
-                                KeyHashes.parameter("hashFunction", "memcache.hash_function", MEMCACHE)),
+                                KeyHashes.parameter("hashFunction", "memcache.hash_function", MEMCACHE_HASHES)),
                         List.of(Attribute.SERVER, Attribute.ORDER),
                         Php::memcache),
                 new Dialect(
                         "predis",
                         "Predis 1.1: its distributors",
-                        "128 points of CRC-32 a node on average, by weight in double precision, and a key belongs to"
-                                + " the point before it; KetamaRing: 160 MD5 points a node on average, and a key"
-                                + " belongs to the next",
+                        "HashRing: 128 CRC-32 points per node on average, weighted in double precision,"
+                                + " and a key belongs to the preceding point; KetamaRing: 160 MD5 points per node"
+                                + " on average, and a key belongs to the next point",
                         Proof.RUN,
-                        List.of(Parameter.choice("distributor", "the class", "HashRing", "KetamaRing")),
+                        List.of(Parameter.choice("distributor", "the distributor class", "HashRing", "KetamaRing")),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         Php::predis));
     }
 
     private static PlacementRule memcache(Values values) {
-        PositionHash hash = KeyHashes.get(MEMCACHE, values.get("hashFunction"));
+        PositionHash hash = KeyHashes.get(MEMCACHE_HASHES, values.get("hashFunction"));
         if (values.is("hashStrategy", "standard")) {
             return new TableRule(
-                    PositionHash.of(hash.function(), DigestCut.first(2), Space.bits(15)), NonZeroFill.BY_WEIGHT);
+                    PositionHash.of(hash.function(), DigestCut.first(2), Space.bits(15)), NonZeroHashTable.BY_WEIGHT);
         }
         RingRule ring =
                 RingRule.of(hash).withLabel("{server:long}-{i}").withPoints(160).withTie(Tie.FIRST_LISTED);

@@ -18,12 +18,12 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The rules of packages for Python: pymemcache, python-memcached and uhashring. */
+/** Dialects for the Python packages pymemcache, python-memcached and uhashring. */
 final class Python {
 
-    private static final PositionHash PYMEMCACHE = KeyHashes.of(DialectHashes.MURMUR3_32_CODE_POINT_LOW_BYTES);
+    private static final PositionHash PYMEMCACHE_HASH = KeyHashes.of(DialectHashes.MURMUR3_32_CODE_POINT_LOW_BYTES);
 
-    private static final LabelTemplate CLIENT = LabelTemplate.firstOf("{unix}-", "{server:long}-");
+    private static final LabelTemplate PYMEMCACHE_LABEL = LabelTemplate.firstOf("{unix}-", "{server:long}-");
 
     private static final PositionHash MD5_WHOLE = PositionHash.of(HashFunction.MD5, Space.bits(128));
 
@@ -34,38 +34,39 @@ final class Python {
                 new Dialect(
                         "pymemcache",
                         "pymemcache 3.5: HashClient",
-                        "the server for which MurmurHash3 of its name, a hyphen and the key is greatest; of equals the"
-                                + " one with the greater name; it knows no weights",
+                        "the server with the highest MurmurHash3 of its name, a hyphen and the key; ties"
+                                + " go to the greater name; weights are ignored",
                         Proof.RUN,
                         List.of(Parameter.choice(
                                 "keys",
-                                "the type of keys in Python; of bytes their repr is hashed, as in b'key'",
+                                "the Python type of keys; for bytes, the repr is hashed, as in b'key'",
                                 "str",
                                 "bytes")),
                         List.of(Attribute.SERVER),
                         values -> new KeyedRule(
-                                PYMEMCACHE,
-                                new LabelledScores(
-                                        CLIENT,
+                                PYMEMCACHE_HASH,
+                                new LabelRendezvous(
+                                        PYMEMCACHE_LABEL,
                                         values.is("keys", "bytes")
-                                                ? LabelledScores.Keys.PYTHON_BYTES
-                                                : LabelledScores.Keys.PLAIN,
-                                        PYMEMCACHE,
-                                        LabelledScores.Labels.ONE,
-                                        LabelledScores.Equals.GREATER_LABEL))),
+                                                ? LabelRendezvous.KeyEncoding.PYTHON_BYTES
+                                                : LabelRendezvous.KeyEncoding.PLAIN,
+                                        PYMEMCACHE_HASH,
+                                        LabelRendezvous.LabelCount.ONE,
+                                        LabelRendezvous.TieBreak.GREATER_LABEL))),
                 new Dialect(
                         "python-memcached",
                         "python-memcached 1.59",
-                        "bits 16 to 30 of CRC-32, with 1 for 0, modulo the sum of weights",
+                        "bits 16 to 30 of CRC-32 (0 becomes 1) modulo the sum of weights",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.ORDER),
-                        values -> new TableRule(KeyHashes.CRC15, NonZeroFill.BY_WEIGHT)),
+                        values -> new TableRule(KeyHashes.CRC15, NonZeroHashTable.BY_WEIGHT)),
                 new Dialect(
                         "uhashring",
                         "uhashring 2.1: HashRing",
-                        "160 points × weight a node, of whole MD5 digests; with ketama 160 MD5 points a node on"
-                                + " average, by weight in integers; a key on a point belongs to the next",
+                        "160 points per unit of weight, using full MD5 digests; with ketama, 160 MD5"
+                                + " points per node on average, weighted in integer arithmetic; a key exactly on a"
+                                + " point belongs to the next point",
                         Proof.RUN,
                         List.of(Parameter.choice("hashFn", "hash_fn", "default", "ketama")),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),

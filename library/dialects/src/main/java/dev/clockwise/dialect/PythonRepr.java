@@ -2,24 +2,27 @@ package dev.clockwise.dialect;
 
 import java.nio.charset.StandardCharsets;
 
-/** How Python 3 prints bytes: as a literal, such as {@code b'caf\xc3\xa9'}. */
+/** Reproduces Python 3's {@code repr} of a bytes object, such as {@code b'caf\xc3\xa9'}. */
 final class PythonRepr {
 
     private static final String HEX = "0123456789abcdef";
 
     private PythonRepr() {}
 
-    /** The literal of a range of bytes, in double quotes where they hold single quotes only. */
+    /**
+     * Returns the literal for a byte range. It uses double quotes if the bytes contain a single quote but no double
+     * quote.
+     */
     static byte[] of(byte[] bytes, int offset, int length) {
-        char quote = holds(bytes, offset, length, '\'') && !holds(bytes, offset, length, '"') ? '"' : '\'';
+        char quote = contains(bytes, offset, length, '\'') && !contains(bytes, offset, length, '"') ? '"' : '\'';
         StringBuilder text = new StringBuilder(length + 3).append('b').append(quote);
         for (int i = offset; i < offset + length; i++) {
-            text.append(escaped(bytes[i], quote));
+            text.append(escape(bytes[i], quote));
         }
         return text.append(quote).toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static String escaped(byte value, char quote) {
+    private static String escape(byte value, char quote) {
         return switch (value) {
             case '\\' -> "\\\\";
             case '\t' -> "\\t";
@@ -36,9 +39,9 @@ final class PythonRepr {
         };
     }
 
-    private static boolean holds(byte[] bytes, int offset, int length, char wanted) {
+    private static boolean contains(byte[] bytes, int offset, int length, char target) {
         for (int i = offset; i < offset + length; i++) {
-            if (bytes[i] == wanted) {
+            if (bytes[i] == target) {
                 return true;
             }
         }

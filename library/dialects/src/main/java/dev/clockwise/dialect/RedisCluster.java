@@ -7,13 +7,14 @@ import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** The slots of Redis Cluster, named by the nodes or as {@code redis-cli} cuts them. */
+/**
+ * Dialects for Redis Cluster, with slots either listed by the nodes or divided as {@code redis-cli} does for a new
+ * cluster.
+ */
 final class RedisCluster {
 
-    private static final Attribute MASTER = new Attribute(
-            "order",
-            "the master's place in the list, from 0, as redis-cli prints them: it goes round the hosts first",
-            true);
+    private static final Attribute PRIMARY_ORDER = new Attribute(
+            "order", "the master's zero-based position as printed by redis-cli, which interleaves hosts", true);
 
     private RedisCluster() {}
 
@@ -22,7 +23,8 @@ final class RedisCluster {
                 new Dialect(
                         "redis-cluster",
                         "Redis Cluster 7; Lettuce 6.8: SlotHash",
-                        "CRC-16 of the part in braces, or of the whole key, modulo 16384: a slot, which the nodes name",
+                        "the slot is the CRC-16 of the hash tag or the whole key, modulo 16384; nodes"
+                                + " list their slots",
                         Proof.RUN,
                         List.of(),
                         List.of(),
@@ -30,12 +32,11 @@ final class RedisCluster {
                 new Dialect(
                         "redis-cluster-create",
                         "Redis Cluster 7: redis-cli --cluster create",
-                        "the same slots in ranges of one size, as redis-cli cuts them for the"
-                                + " masters of a new cluster (asked"
-                                + " with 3 and 4)",
+                        "Redis Cluster slots in equal ranges, as redis-cli assigns them in a new cluster"
+                                + " (verified with 3 and 4 masters)",
                         Proof.RUN,
                         List.of(),
-                        List.of(MASTER),
-                        values -> new TableRule(PositionHash.REDIS_CLUSTER, new SlotCut())));
+                        List.of(PRIMARY_ORDER),
+                        values -> new TableRule(PositionHash.REDIS_CLUSTER, new EvenSlotRanges())));
     }
 }

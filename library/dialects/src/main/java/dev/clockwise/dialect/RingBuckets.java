@@ -7,11 +7,11 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.TableEntries;
 
 /**
- * A table whose entries are the owners of positions on a ring, at equal steps from 0.
+ * A lookup table built by sampling a ring's owners at evenly spaced positions, starting at 0.
  *
- * @param ring the ring
- * @param size how many entries
- * @param step how far they are apart
+ * @param ring the ring to sample
+ * @param size the number of entries
+ * @param step the distance between sampled positions
  */
 record RingBuckets(RingRule ring, int size, long step) implements TableEntries {
 

@@ -5,45 +5,46 @@ import java.math.BigDecimal;
 import java.util.Locale;
 
 /**
- * Numbers of points by the floating point arithmetic of other systems, step by step. Rounding decides: in single
- * precision 25 equal servers have 156 points each where 160 were meant.
+ * Point counts that reproduce other systems' floating-point arithmetic step by step. Rounding matters: in single
+ * precision, 25 equal servers get 156 points each instead of the intended 160. The {@code SHARE} variants round down to
+ * whole labels unless stated otherwise.
  */
 public enum RoundedPointCount implements PointCount {
-    /** The node's part of points × nodes by weight, in single precision at every step, in whole labels. */
+    /** Weight / total × points × nodes, in single precision throughout. */
     SHARE_SINGLE {
         @Override
         public long of(Totals totals, BigDecimal weight) {
-            float part = weight.floatValue() / totals.total().floatValue();
-            float labels = part * totals.points() / totals.perLabel() * totals.nodes();
+            float fraction = weight.floatValue() / totals.total().floatValue();
+            float labels = fraction * totals.points() / totals.perLabel() * totals.nodes();
             return totals.perLabel() * (long) Math.floor((float) (labels + 0.0000000001));
         }
     },
-    /** The same with the part in single precision, and the product in double before it is rounded to single. */
+    /** Weight / total in single precision, multiplied by labels × nodes in double precision, then rounded to single. */
     SHARE_MIXED {
         @Override
         public long of(Totals totals, BigDecimal weight) {
-            float part = weight.floatValue() / totals.total().floatValue();
-            double labels = part * (double) totals.labels() * totals.nodes();
+            float fraction = weight.floatValue() / totals.total().floatValue();
+            double labels = fraction * (double) totals.labels() * totals.nodes();
             return totals.perLabel() * (long) Math.floor((float) labels);
         }
     },
-    /** The same in double precision, weight / total × labels × nodes. */
+    /** Weight / total × labels × nodes, in double precision. */
     SHARE_DOUBLE {
         @Override
         public long of(Totals totals, BigDecimal weight) {
-            double labels = part(totals, weight) * totals.labels() * totals.nodes();
+            double labels = fraction(totals, weight) * totals.labels() * totals.nodes();
             return totals.perLabel() * (long) Math.floor(labels);
         }
     },
-    /** The same in double precision, weight / total × nodes × labels. */
+    /** Weight / total × nodes × labels, in double precision. */
     SHARE_NODES_FIRST {
         @Override
         public long of(Totals totals, BigDecimal weight) {
-            double labels = part(totals, weight) * totals.nodes() * totals.labels();
+            double labels = fraction(totals, weight) * totals.nodes() * totals.labels();
             return totals.perLabel() * (long) Math.floor(labels);
         }
     },
-    /** The same in double precision, nodes × labels × weight / total. */
+    /** Nodes × labels × weight / total, in double precision. */
     SHARE_PRODUCT_FIRST {
         @Override
         public long of(Totals totals, BigDecimal weight) {
@@ -52,11 +53,11 @@ public enum RoundedPointCount implements PointCount {
                     * (long) Math.floor(product / totals.total().doubleValue());
         }
     },
-    /** The same in double precision, weight / total × nodes × labels, rounded half up. */
+    /** Weight / total × nodes × labels, in double precision, rounded half up. */
     SHARE_ROUNDED {
         @Override
         public long of(Totals totals, BigDecimal weight) {
-            return totals.perLabel() * Math.round(part(totals, weight) * totals.nodes() * totals.labels());
+            return totals.perLabel() * Math.round(fraction(totals, weight) * totals.nodes() * totals.labels());
         }
     },
     /** Points × weight in double precision, rounded half up. */
@@ -72,7 +73,7 @@ public enum RoundedPointCount implements PointCount {
         return this != PRODUCT_ROUNDED;
     }
 
-    private static double part(PointCount.Totals totals, BigDecimal weight) {
+    private static double fraction(PointCount.Totals totals, BigDecimal weight) {
         return weight.doubleValue() / totals.total().doubleValue();
     }
 

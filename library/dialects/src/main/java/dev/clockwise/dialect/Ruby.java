@@ -13,7 +13,7 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The rules of clients in Ruby: Dalli for memcached, redis-rb for Redis. */
+/** Dialects for the Ruby clients Dalli (memcached) and redis-rb (Redis). */
 final class Ruby {
 
     private static final int POINTS = 160;
@@ -29,8 +29,8 @@ final class Ruby {
                 new Dialect(
                         "dalli",
                         "Dalli 3.0: its Ring",
-                        "160 points of SHA-1 a server on average, by weight in double precision; a key belongs to the"
-                                + " point before its CRC-32",
+                        "160 SHA-1 points per server on average, weighted in double precision; a key"
+                                + " belongs to the point preceding its CRC-32",
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -43,17 +43,14 @@ final class Ruby {
                                 .withTie(Tie.FIRST_LISTED)),
                 new Dialect(
                         "redis-rb",
-                        "redis-rb 4.8: the HashRing of Redis::Distributed, which first replaces a key that begins with"
-                                + " a part in braces by that part",
-                        "160 points of CRC-32 a server; a key belongs to the point before it; it knows no weights",
+                        "redis-rb 4.8: the HashRing of Redis::Distributed, which first reduces a key"
+                                + " with a leading {tag} to that tag",
+                        "160 CRC-32 points per server; a key belongs to the preceding point; weights are ignored",
                         Proof.RUN,
                         List.of(),
                         List.of(
                                 Attribute.SERVER,
-                                new Attribute(
-                                        "name",
-                                        "the id of the client; else redis://, the server, and database 0",
-                                        false),
+                                new Attribute("name", "the client's id; defaults to redis://SERVER/0", false),
                                 Attribute.TIE_ORDER),
                         values -> RingRule.of(CRC32)
                                 .withLabel(LabelTemplate.firstOf("{name}:{i}", "redis://{server}/0:{i}"))

@@ -19,21 +19,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A space cut into segments of one size, the last of which may be shorter or empty; nodes name theirs by number ({@link
- * Node#points()}).
+ * Divides a hash space into equal segments, of which the last may be shorter or empty. Each node lists its segment
+ * numbers as its {@link Node#points()}.
  *
- * @param ring the ring whose points are the starts of segments
- * @param segments how many there are
+ * @param ring the ring whose points are the segment starts
+ * @param segments the number of segments
  */
 record SegmentRule(RingRule ring, int segments) implements PlacementRule {
 
-    /** The greatest number of segments. */
     static final int MAX_SEGMENTS = 1 << 16;
 
     /**
-     * The segments of the space of a hash.
+     * Creates a rule that divides the space of the given hash.
      *
-     * @throws IllegalArgumentException if there are more than {@value #MAX_SEGMENTS}
+     * @throws IllegalArgumentException if there are more than {@value #MAX_SEGMENTS} segments
      */
     static SegmentRule of(PositionHash hash, int segments) {
         if (segments > MAX_SEGMENTS) {
@@ -41,7 +40,7 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
                     "segments must be from 1 to " + MAX_SEGMENTS + " (was " + segments + "): lower them");
         }
         RingRule ring = RingRule.of(hash)
-                .withPointRule(new Starts(hash.space(), segments))
+                .withPointRule(new SegmentStarts(hash.space(), segments))
                 .withBoundary(Boundary.AT_OR_BEFORE);
         return new SegmentRule(ring, segments);
     }
@@ -56,7 +55,7 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
         return ring.canonical();
     }
 
-    /** The numbers of the segments. */
+    /** Returns the space of segment numbers. */
     @Override
     public Optional<Space> spaceOfGivenPoints() {
         return Optional.of(Space.modulus(segments));
@@ -80,38 +79,38 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
     }
 
     private void requireOneOwnerEach(Topology topology) {
-        BitSet named = new BitSet(segments);
-        boolean any = false;
+        BitSet claimed = new BitSet(segments);
+        boolean hasActiveNode = false;
         for (Node node : topology.nodes()) {
             if (node.isActive()) {
-                any = true;
-                node.points().forEach(segment -> name(named, node, segment));
+                hasActiveNode = true;
+                node.points().forEach(segment -> claim(claimed, node, segment));
             }
         }
-        int first = named.nextClearBit(0);
-        if (any && first < segments) {
-            throw new IllegalArgumentException("segment " + first + " must belong to a node (none of the "
-                    + topology.nodes().size() + " that are listed names it): give it to one; nothing was built");
+        int firstUnclaimed = claimed.nextClearBit(0);
+        if (hasActiveNode && firstUnclaimed < segments) {
+            throw new IllegalArgumentException("segment " + firstUnclaimed + " must belong to a node (none of the "
+                    + topology.nodes().size() + " nodes lists it): assign it to one; nothing was built");
         }
     }
 
-    private void name(BitSet named, Node node, Position segment) {
+    private void claim(BitSet claimed, Node node, Position segment) {
         if (segment.compareTo(Position.of(segments)) >= 0) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
                     "segments of node " + node.quotedId() + " must be below " + segments + " (was "
-                            + segment.toBigInteger() + "): take it from the node; nothing was built");
+                            + segment.toBigInteger() + "): remove it from the node; nothing was built");
         }
         int number = (int) segment.low();
-        if (named.get(number)) {
+        if (claimed.get(number)) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
-                    "segment " + number + " must belong to one node (was named by " + node.quotedId()
-                            + " and one before): take it from one of them; nothing was built");
+                    "segment " + number + " must belong to one node (was listed by " + node.quotedId()
+                            + " and an earlier node): remove it from one of them; nothing was built");
         }
-        named.set(number);
+        claimed.set(number);
     }
 
     @Override
@@ -119,8 +118,8 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
         return type() + " " + canonical();
     }
 
-    /** The starts of the segments that nodes name, without those that lie beyond the space. */
-    private record Starts(Space space, int segments) implements PointRule {
+    /** Converts each node's segment numbers to start positions, skipping empty segments beyond the end of the space. */
+    private record SegmentStarts(Space space, int segments) implements PointRule {
 
         @Override
         public String canonical() {
@@ -144,9 +143,9 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
                 }
 
                 @Override
-                public void make(Node node, int count, Consumer<Position> into) {
+                public void make(Node node, int count, Consumer<Position> consumer) {
                     for (int i = 0; i < count; i++) {
-                        into.accept(Position.of(node.points().get(i).low() * size));
+                        consumer.accept(Position.of(node.points().get(i).low() * size));
                     }
                 }
 

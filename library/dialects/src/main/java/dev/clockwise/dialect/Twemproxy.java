@@ -11,16 +11,16 @@ import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** The rules of twemproxy (nutcracker). */
+/** Dialects for twemproxy (nutcracker). */
 final class Twemproxy {
 
     private static final LabelTemplate LABEL = LabelTemplate.firstOf("{name}-{i}", "{unix}:-{i}", "{server:short}-{i}");
 
     private static final List<Parameter> PARAMETERS = List.of(
-            KeyHashes.parameter("hash", "the hash of keys", KeyHashes.TWEMPROXY),
+            KeyHashes.parameter("hash", "the key hash", KeyHashes.TWEMPROXY),
             Parameter.text("hashTag", "two characters that enclose the part of a key that is hashed"));
 
-    private static final Attribute NAME = new Attribute("name", "the name that the pool gives the server", false);
+    private static final Attribute NAME = new Attribute("name", "the server's name in the pool", false);
 
     private Twemproxy() {}
 
@@ -29,7 +29,7 @@ final class Twemproxy {
                 new Dialect(
                         "twemproxy-ketama",
                         "twemproxy 0.5: distribution: ketama",
-                        "160 MD5 points a server on average, by weight in single precision",
+                        "160 MD5 points per server on average, weighted in single precision",
                         Proof.RUN,
                         PARAMETERS,
                         List.of(Attribute.SERVER, NAME, Attribute.TIE_ORDER),
@@ -37,8 +37,7 @@ final class Twemproxy {
                 new Dialect(
                         "twemproxy-modula",
                         "twemproxy 0.5: distribution: modula",
-                        "hash modulo the sum of weights, over the servers sorted by the length of"
-                                + " their names, then by these",
+                        "hash modulo the sum of weights, over the servers sorted by name length and then by name",
                         Proof.RUN,
                         PARAMETERS,
                         List.of(Attribute.SERVER, NAME),

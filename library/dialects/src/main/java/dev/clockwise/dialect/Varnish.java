@@ -15,7 +15,10 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The shard director of Varnish, with all backends healthy and neither warmup nor rampup. */
+/**
+ * The dialect for Varnish's shard director, assuming that all backends are healthy and that warmup and rampup are
+ * disabled.
+ */
 final class Varnish {
 
     private Varnish() {}
@@ -24,11 +27,12 @@ final class Varnish {
         return List.of(new Dialect(
                 "varnish-shard",
                 "Varnish 7.1: directors.shard, by key(…)",
-                "67 points for each unit of weight, four bytes of SHA-256 each; beyond the last one, that one",
+                "67 points per unit of weight, each four bytes of SHA-256; keys beyond the last point"
+                        + " belong to that point",
                 Proof.RUN,
-                List.of(Parameter.number("replicas", "replicas of reconfigure", 67)),
+                List.of(Parameter.number("replicas", "the replicas argument of reconfigure", 67)),
                 List.of(
-                        new Attribute("name", "the backend's ident or name; else the id is that", false),
+                        new Attribute("name", "the backend's ident or name; defaults to the id", false),
                         Attribute.TIE_ORDER),
                 values -> ring(values.number("replicas"))));
     }

@@ -12,31 +12,32 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * mcrouter's WeightedCh3: {@link Ch3} names a server, which takes the key if a second hash is below its weight; else a
- * number is put behind the key, its last digit first, from 0 on, up to {@value #TRIES} tries. The last try counts in
- * any case; where it names a server of weight 0, here the next one takes the key.
+ * mcrouter's WeightedCh3. {@link Ch3} selects a server, which accepts the key if a second hash is below its weight.
+ * Otherwise the attempt number (from 0, digits reversed) is appended to the key and the selection is repeated, up to
+ * {@value #MAX_ATTEMPTS} times. The last attempt is always accepted; if it selects a server with weight 0, this class
+ * uses the next active one.
  *
- * @param weights the weights of all servers in the order of the list, drained ones included
+ * @param weights the weights of all servers in list order, including drained ones
  */
 record WeightedCh3(List<Double> weights) implements Ranking {
 
-    private static final int TRIES = 32;
+    private static final int MAX_ATTEMPTS = 32;
     private static final long SEED = 0xface2014L;
 
-    /** The greatest value of the second hash, which stands for weight 1. */
-    private static final double GREATEST = 0xffff_ffffL;
+    /** The maximum value of the second hash, which corresponds to weight 1. */
+    private static final double MAX_HASH = 0xffff_ffffL;
 
     /**
-     * The ranking of a topology's nodes.
+     * Creates the ranking for a topology.
      *
-     * @throws IllegalArgumentException if a weight is above 1
+     * @throws IllegalArgumentException if a weight exceeds 1
      */
     static WeightedCh3 of(Topology topology) {
         return new WeightedCh3(
-                Listing.of(topology).stream().map(WeightedCh3::checked).toList());
+                Listing.of(topology).stream().map(WeightedCh3::validatedWeight).toList());
     }
 
-    private static double checked(Node node) {
+    private static double validatedWeight(Node node) {
         double weight = node.weight().doubleValue();
         if (weight > 1) {
             throw new RefusedNodeException(
@@ -60,36 +61,36 @@ record WeightedCh3(List<Double> weights) implements Ranking {
 
     @Override
     public Ranker ranker(List<Node> listed) {
-        long[] bounds =
-                weights.stream().mapToLong(weight -> (long) (weight * GREATEST)).toArray();
-        int[] numbers = new int[bounds.length];
+        long[] thresholds =
+                weights.stream().mapToLong(weight -> (long) (weight * MAX_HASH)).toArray();
+        int[] activeIndexes = new int[thresholds.length];
         int active = 0;
-        for (int i = 0; i < numbers.length; i++) {
-            numbers[i] = active % listed.size();
+        for (int i = 0; i < activeIndexes.length; i++) {
+            activeIndexes[i] = active % listed.size();
             active += weights.get(i) > 0 ? 1 : 0;
         }
         return (position, key, offset, length, count) -> {
-            int first = server(Arrays.copyOfRange(key, offset, offset + length), bounds);
-            return Ch3Ranking.from(numbers[first], listed.size(), count);
+            int first = server(Arrays.copyOfRange(key, offset, offset + length), thresholds);
+            return Ch3Ranking.consecutiveIndexes(activeIndexes[first], listed.size(), count);
         };
     }
 
-    /** The place in the list of the server of a key. */
-    static int server(byte[] key, long[] bounds) {
+    /** Returns the list index of a key's server. */
+    static int server(byte[] key, long[] thresholds) {
         byte[] salted = key;
         int server = 0;
-        for (int attempt = 0; attempt < TRIES; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             long hash = DialectHashes.MURMUR64A_SEED_F9F198EF.number(salted, 0, salted.length);
-            server = (int) Ch3.number(hash, bounds.length);
-            if (Integer.toUnsignedLong(Spooky.hash(salted, 0, salted.length, SEED)) < bounds[server]) {
+            server = (int) Ch3.bucket(hash, thresholds.length);
+            if (Integer.toUnsignedLong(Spooky.hash(salted, 0, salted.length, SEED)) < thresholds[server]) {
                 return server;
             }
-            salted = salted(key, attempt);
+            salted = appendSalt(key, attempt);
         }
         return server;
     }
 
-    private static byte[] salted(byte[] key, int number) {
+    private static byte[] appendSalt(byte[] key, int number) {
         byte[] digits = new StringBuilder().append(number).reverse().toString().getBytes(StandardCharsets.US_ASCII);
         byte[] salted = Arrays.copyOf(key, key.length + digits.length);
         System.arraycopy(digits, 0, salted, key.length, digits.length);

@@ -1,15 +1,18 @@
 /**
- * How other systems place keys. {@link dev.clockwise.dialect.Dialects} lists the dialects, and {@link
- * dev.clockwise.dialect.Adoption} leaves one without moving a key. Each system has a class of its name;
- * small clients share the class of their language, such as {@code Python}. The other classes
- * are parts of rules, such as {@code …Points} of rings and {@code …Fill} of tables. To add a dialect:
+ * Dialects: exact reproductions of how other systems place keys. {@link dev.clockwise.dialect.Dialects} lists them, and
+ * {@link dev.clockwise.dialect.Adoption} converts one to a native placement without moving keys. Each system has its
+ * own class; small clients are grouped by language, as in {@code Python}. The remaining classes implement point rules,
+ * tables and rankings.
+ *
+ * <p>To add a dialect:
  *
  * <ol>
- *   <li>Write a class like {@code Folsom} (a ring) or {@code Kafka} (a table), and add it to {@code Dialects.collect}.
- *       A new hash function goes into {@link dev.clockwise.dialect.hash}.
- *   <li>Record what the real program answers in {@code src/test/resources/dialects}, and name the file in {@code
- *       RecordedOwnersTest}. A test against the running program goes into the module {@code peers}.
- *   <li>Run {@code DialectsDocumentTest} of the module {@code cli}. It makes the new text of {@code docs/dialects.md}.
+ *   <li>Write a class like {@code FolsomDialects} (a ring) or {@code Kafka} (a table), and register it in
+ *       {@code Dialects.collect}. Put any new hash function in {@link dev.clockwise.dialect.hash}.
+ *   <li>Record the real program's results in {@code src/test/resources/dialects}, and list the file in
+ *       {@code RecordedOwnersTest}. Tests against the running program belong in the {@code peers} module.
+ *   <li>Run {@code DialectsDocumentTest} in the {@code cli} module to generate the new text of
+ *       {@code docs/dialects.md}.
  * </ol>
  */
 @NullMarked

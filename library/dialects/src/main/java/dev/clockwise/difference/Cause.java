@@ -3,15 +3,15 @@ package dev.clockwise.difference;
 import dev.clockwise.Share;
 
 /**
- * A change that makes two placements alike, or that removes half or more of their difference.
+ * A change that eliminates at least half of the difference between two placements.
  *
  * @param change the change
- * @param rest the part of all keys, or of the keys tried, that still differs with it and those before it
- * @param exact whether the rest is exact over the whole space; else keys were tried
+ * @param rest the share of keys that still differ after this and all earlier changes
+ * @param exact whether {@code rest} is exact rather than measured on sample keys
  */
 public record Cause(Change change, Share rest, boolean exact) {
 
-    /** Whether nothing differs with this change and those before it. */
+    /** Returns whether no difference remains after this and all earlier changes. */
     public boolean isWhole() {
         return rest.isZero();
     }

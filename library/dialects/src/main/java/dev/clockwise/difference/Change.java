@@ -3,40 +3,41 @@ package dev.clockwise.difference;
 import dev.clockwise.Topology;
 
 /**
- * One change of a topology on one of two sides: of its nodes, of a parameter of its dialect, or of a part of its rule.
+ * A single change that brings one of two compared topologies closer to the other. It affects the nodes, a dialect
+ * parameter or a rule setting.
  *
- * @param aspect what is changed
- * @param name its name: that of the parameter or attribute, else that of the aspect
- * @param left how it is on the left, in words
- * @param right how it is on the right, in words
- * @param side the side that is changed, to be as the other one
- * @param changed the topology of that side with this one change
+ * @param aspect the kind of property that changes
+ * @param name the name of the parameter or attribute, or otherwise of the aspect
+ * @param left a description of the value in the left topology
+ * @param right a description of the value in the right topology
+ * @param side the side that is changed to match the other
+ * @param changed that side's topology with the change applied
  */
 public record Change(Aspect aspect, String name, String left, String right, Side side, Topology changed) {
 
     /** One of the two sides that are compared. */
     public enum Side {
-        /** The left. */
+        /** The left topology. */
         LEFT,
-        /** The right. */
+        /** The right topology. */
         RIGHT;
 
-        /** The side in words. */
+        /** Returns {@code left} or {@code right}. */
         @Override
         public String toString() {
             return this == LEFT ? "left" : "right";
         }
     }
 
-    /** What can be changed by itself. */
+    /** The properties of a topology that can be changed independently. */
     public enum Aspect {
-        /** Which nodes there are. */
+        /** The set of nodes. */
         NODES("nodes"),
-        /** What nodes weigh, or whether weights count. */
+        /** The node weights, or whether they are used. */
         WEIGHTS("weights"),
-        /** An attribute of nodes. */
+        /** A node attribute. */
         ATTRIBUTE("attribute"),
-        /** The points that nodes name. */
+        /** The nodes' explicit points. */
         NAMED_POINTS("points of nodes"),
         /** The dialect, with its parameters. */
         DIALECT("dialect"),
@@ -44,60 +45,60 @@ public record Change(Aspect aspect, String name, String left, String right, Side
         PARAMETER("parameter"),
         /** Which bytes of a digest are used. */
         DIGEST_BYTES("digest bytes"),
-        /** How the names of servers are spelled in labels. */
+        /** The format of server names in point labels. */
         SPELLING("spelling"),
-        /** How many points there are. */
+        /** The number of points. */
         POINTS("point count"),
-        /** By which arithmetic weights become points. */
+        /** The arithmetic that converts weights to point counts. */
         ROUNDING("rounding"),
         /** Which point owns a position. */
         BOUNDARY("boundary"),
-        /** Who owns a point that several have. */
+        /** The tie-breaking rule for points at the same position. */
         TIE("tie"),
-        /** Whether bytes are widened, or numbers ordered, as signed ones. */
+        /** Whether bytes or hash values are treated as signed. */
         SIGN("signedness"),
         /** The order in which servers are listed. */
         ORDER("order"),
-        /** The hash of keys. */
+        /** The key hash. */
         KEY_HASH("hash of keys"),
-        /** The hash of labels. */
+        /** The hash of point labels. */
         POINT_HASH("hash of points"),
-        /** The hash of keys and labels. */
+        /** The hashes of both keys and point labels. */
         HASH("hash of keys and points"),
-        /** How the text of a key becomes bytes. */
+        /** The character encoding of keys. */
         KEY_ENCODING("key encoding"),
         /** The part of a key that is hashed. */
         TAG("hash tag"),
-        /** What is hashed before a key. */
+        /** The prefix prepended to keys before hashing. */
         PREFIX("key prefix"),
-        /** The space of positions. */
+        /** The hash space. */
         SPACE("space"),
-        /** How points are made, where that is not by labels on both sides. */
+        /** The point generation algorithm, if at least one side does not use labels. */
         POINT_RULE("how points are made"),
-        /** How a table is filled. */
+        /** The algorithm that fills the lookup table. */
         TABLE("how the table is filled"),
-        /** An option of a rule that has no parts. */
+        /** An option of a rule that is neither a ring nor a table. */
         OPTION("option");
 
-        private final String words;
+        private final String displayName;
 
-        Aspect(String words) {
-            this.words = words;
+        Aspect(String displayName) {
+            this.displayName = displayName;
         }
 
-        /** The aspect in words. */
+        /** Returns the display name. */
         @Override
         public String toString() {
-            return words;
+            return displayName;
         }
     }
 
-    /** The value that the changed side gets, in words. */
+    /** Returns a description of the value that the changed side receives. */
     public String wanted() {
         return side == Side.LEFT ? right : left;
     }
 
-    /** The same change seen with the sides exchanged. */
+    /** Returns this change with left and right swapped. */
     Change flipped() {
         return new Change(
                 aspect,

@@ -18,32 +18,31 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Parts of rules and of nodes in words for people. */
+/** Formats rules, hashes and nodes for diagnosis output. */
 final class ChangeText {
 
-    /** How many nodes are named before the others are counted. */
-    private static final int NAMED = 3;
+    private static final int MAX_LISTED_IDS = 3;
 
     private ChangeText() {}
 
-    /** By what a rule places keys, the same words for all rules of one kind. */
-    static String kind(PlacementRule form) {
-        if (form instanceof RingRule) {
+    /** Describes a rule's family of algorithms. All rules in a family get the same text. */
+    static String kind(PlacementRule rule) {
+        if (rule instanceof RingRule) {
             return "a ring of points";
         }
-        if (form instanceof TableRule || form instanceof ModuloRule || form instanceof MaglevRule) {
+        if (rule instanceof TableRule || rule instanceof ModuloRule || rule instanceof MaglevRule) {
             return "the hash modulo the size of a table";
         }
-        if (form instanceof RendezvousRule || form instanceof KeyedRule || form instanceof RankedRule) {
-            return "a rank of the nodes for each key";
+        if (rule instanceof RendezvousRule || rule instanceof KeyedRule || rule instanceof RankedRule) {
+            return "a ranking of the nodes for each key";
         }
-        if (form instanceof SlotsRule || form instanceof SlotTableRule) {
+        if (rule instanceof SlotsRule || rule instanceof SlotTableRule) {
             return "slots";
         }
-        return form.type();
+        return rule.type();
     }
 
-    /** A hash and which bytes of its digest are used. */
+    /** Describes a hash function and the digest bytes that are used. */
     static String hash(PositionHash hash) {
         DigestCut cut = hash.cut();
         if (cut.equals(DigestCut.whole(hash.function()))) {
@@ -56,18 +55,18 @@ final class ChangeText {
                 + (cut.bytes() == 1 ? "" : cut.order() == DigestCut.Order.BIG ? ", big-endian" : ", little-endian");
     }
 
-    /** The ids of some nodes, the first of them named. */
+    /** Lists the first few node ids and counts the rest. */
     static String ids(List<Node> nodes) {
-        String named = nodes.stream().limit(NAMED).map(Node::id).collect(Collectors.joining(", "));
-        return nodes.size() <= NAMED ? named : named + " and " + (nodes.size() - NAMED) + " more";
+        String listed = nodes.stream().limit(MAX_LISTED_IDS).map(Node::id).collect(Collectors.joining(", "));
+        return nodes.size() <= MAX_LISTED_IDS ? listed : listed + " and " + (nodes.size() - MAX_LISTED_IDS) + " more";
     }
 
-    /** The text, or a word where there is none. */
+    /** Returns the text, or "none" if it is null or empty. */
     static String orNone(@Nullable String text) {
         return text == null || text.isEmpty() ? "none" : text;
     }
 
-    /** The name of a constant in words. */
+    /** Returns an enum constant's name as lowercase words. */
     static String of(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

@@ -7,7 +7,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.difference.Change.Side;
-import dev.clockwise.difference.Comparison.Rest;
+import dev.clockwise.difference.TopologyComparer.Disagreement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,76 +18,73 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why two topologies disagree. It tries one change at a time: of the nodes, of a dialect's parameters, of a rule's parts.
+ * Explains why two topologies disagree, by trying one change at a time to their nodes, dialect parameters and rule
+ * settings.
  *
- * <p>A change is a cause if it removes at least half of the difference. The difference is exact where both sides have
- * one key hash. Elsewhere keys are counted. Immutable and thread-safe.
+ * <p>A change counts as a cause if it removes at least half of the remaining difference. The difference is computed
+ * exactly if both sides use the same key hash, and measured on sample keys otherwise. Immutable and thread-safe.
  *
- * @param causes the changes that explain the difference; each builds on those before it
- * @param setting a parameter of a dialect that has the same effect as the only cause
- * @param parts what still differs after the causes, each with the difference that it makes alone
- * @param leftKind how the left rule places keys, in words; empty if both rules are of one kind
- * @param rightKind the same for the right rule
+ * @param causes the changes that explain the difference, applied cumulatively
+ * @param setting a dialect parameter change with the same effect, if there is exactly one cause
+ * @param parts the settings that still differ after the causes, each with the difference that it produces alone
+ * @param leftKind a description of the left rule's algorithm family; empty if both are in the same family
+ * @param rightKind the corresponding description of the right rule
  */
 public record Diagnosis(
         List<Cause> causes, Optional<Change> setting, List<Cause> parts, String leftKind, String rightKind) {
 
-    /** How many recorded owners it takes to look for a cause: fewer agree with some rule by chance. */
+    /** The minimum number of recorded owners needed for a diagnosis. Fewer could match some rule by chance. */
     public static final int LEAST_OWNERS = 30;
 
-    /** How many changes are made one after the other. */
-    private static final int MOST_CAUSES = 3;
+    private static final int MAX_CAUSES = 3;
 
-    /** How many plain keys are tried. */
-    private static final int TRIED = 2_000;
+    private static final int SAMPLE_KEYS = 2_000;
 
-    /** Aspects of nodes and parameters, for which no setting is looked for. */
-    private static final Set<Aspect> SETTLED =
+    /** Aspects that users can change directly, so no equivalent dialect parameter is searched for. */
+    private static final Set<Aspect> DIRECTLY_CONFIGURABLE =
             Set.of(Aspect.NODES, Aspect.WEIGHTS, Aspect.ATTRIBUTE, Aspect.NAMED_POINTS, Aspect.PARAMETER);
 
-    /** Whether the causes make the two alike. */
+    /** Returns whether the causes explain the entire difference. */
     public boolean isWhole() {
         return !causes.isEmpty() && causes.get(causes.size() - 1).isWhole();
     }
 
-    /**
-     * Whether the rules of the two sides place keys by different means, so that no part of one compares with one of the
-     * other.
-     */
+    /** Returns whether the two rules use different algorithm families, so that their settings are not comparable. */
     public boolean isOfDifferentKinds() {
         return !leftKind.isEmpty();
     }
 
-    /** Why two topologies differ, by the keys of {@link TrialKeys} where they do not share the space. */
+    /** Diagnoses two topologies, using {@link TrialKeys} if they cannot be compared exactly. */
     public static Diagnosis of(Topology left, Topology right) {
-        List<byte[]> keys = new ArrayList<>(TrialKeys.plain().keys().subList(0, TRIED));
-        TrialKeys.telling(Placement.of(left), Placement.of(right)).forEach(each -> keys.addAll(each.keys()));
+        List<byte[]> keys = new ArrayList<>(TrialKeys.plain().keys().subList(0, SAMPLE_KEYS));
+        TrialKeys.telling(Placement.of(left), Placement.of(right)).forEach(sample -> keys.addAll(sample.keys()));
         return of(left, right, keys);
     }
 
     /**
-     * Why two topologies differ. O(points of both) a change tried, of which there are some tens.
+     * Diagnoses two topologies. Tries a few dozen changes, each in time linear in the number of points.
      *
-     * @param keys keys to try where the two do not share the space, some hundreds or thousands
+     * @param keys hundreds or thousands of sample keys, used if an exact comparison is impossible
      */
     public static Diagnosis of(Topology left, Topology right, List<byte[]> keys) {
         return new Search(left, right, keys).diagnosis();
     }
 
     /**
-     * Which dialect gave these owners over the nodes of {@code left}. Builds up to some hundred placements.
+     * Finds the dialect that produces the recorded owners for the nodes of {@code left}. May build a few hundred
+     * placements.
      *
-     * <p>It tries the dialect of {@code left} with one other choice of a parameter. Then it tries every dialect, with at
-     * most one choice that is not the standard. The first that gives all the owners is the cause.
+     * <p>It first varies one parameter of the current dialect, then tries every dialect with at most one non-default
+     * parameter. The first rule that matches all owners is the cause.
      *
-     * @param keys some hundred or thousand keys; fewer than {@value #LEAST_OWNERS} give no cause
-     * @param owners for each key, the id of its recorded owner
+     * @param keys hundreds or thousands of keys; with fewer than {@value #LEAST_OWNERS}, no cause is reported
+     * @param owners the id of each key's recorded owner
      */
     public static Diagnosis of(Topology left, List<byte[]> keys, List<String> owners) {
         List<Cause> causes = List.of();
-        if (keys.size() >= LEAST_OWNERS && !givesOwners(left, keys, owners)) {
+        if (keys.size() >= LEAST_OWNERS && !matchesOwners(left, keys, owners)) {
             causes = Stream.concat(ParameterChanges.choices(left).stream(), ParameterChanges.dialects(left).stream())
-                    .filter(change -> givesOwners(change.changed(), keys, owners))
+                    .filter(change -> matchesOwners(change.changed(), keys, owners))
                     .limit(1)
                     .map(change -> new Cause(change, Share.of(0, keys.size()), false))
                     .toList();
@@ -95,7 +92,7 @@ public record Diagnosis(
         return new Diagnosis(causes, Optional.empty(), List.of(), "", "");
     }
 
-    private static boolean givesOwners(Topology topology, List<byte[]> keys, List<String> owners) {
+    private static boolean matchesOwners(Topology topology, List<byte[]> keys, List<String> owners) {
         try {
             Placement placement = Placement.of(topology);
             return IntStream.range(0, keys.size())
@@ -106,159 +103,167 @@ public record Diagnosis(
     }
 
     /**
-     * The nodes that a dialect places by their id, although their address would give other owners. They lack the
-     * attribute {@code server}. May build two placements.
+     * Returns the nodes that a dialect hashes by id because they lack the {@code server} attribute, if hashing their
+     * addresses instead would change key ownership. May build two placements.
      */
     public static List<Node> hashedById(Topology topology) {
         List<Node> nodes = topology.nodes().stream()
                 .filter(node -> node.isActive() && NodeMatch.hasOtherAddress(node))
                 .toList();
-        boolean asks =
+        boolean usesServer =
                 topology.rule() instanceof DialectRule rule && rule.attributes().contains(NodeChanges.SERVER);
-        if (!asks || nodes.isEmpty()) {
+        if (!usesServer || nodes.isEmpty()) {
             return List.of();
         }
-        boolean alike = new Comparison(TrialKeys.plain().keys().subList(0, TRIED))
+        boolean identical = new TopologyComparer(TrialKeys.plain().keys().subList(0, SAMPLE_KEYS))
                 .compare(topology, NodeChanges.withServers(topology))
-                .filter(rest -> rest.share().isZero())
+                .filter(remaining -> remaining.share().isZero())
                 .isPresent();
-        return alike ? List.of() : nodes;
+        return identical ? List.of() : nodes;
     }
 
-    /** A change that was tried, and what still differs with it. */
-    private record Found(Change change, Rest rest) {
+    /** A change that was tried, and the disagreement that remains with it. */
+    private record Trial(Change change, Disagreement remaining) {
         Cause cause() {
-            return new Cause(change, rest.share(), rest.exact());
+            return new Cause(change, remaining.share(), remaining.exact());
         }
 
-        boolean isProved() {
-            return rest.exact() && rest.share().isZero();
+        boolean isExactMatch() {
+            return remaining.exact() && remaining.share().isZero();
         }
     }
 
-    /** The search. Not thread-safe. */
+    /** A greedy search for causes. Not thread-safe. */
     private static final class Search {
-        private final Comparison comparison;
+        private final TopologyComparer comparer;
         private Topology left;
         private Topology right;
         private final List<Cause> causes = new ArrayList<>();
 
         Search(Topology left, Topology right, List<byte[]> keys) {
-            this.comparison = new Comparison(keys);
+            this.comparer = new TopologyComparer(keys);
             this.left = left;
             this.right = right;
-            comparison.keep(left);
-            comparison.keep(right);
+            comparer.cache(left);
+            comparer.cache(right);
         }
 
         Diagnosis diagnosis() {
-            Topology first = left;
-            Topology second = right;
-            Rest rest = comparison.compare(left, right).orElse(new Rest(Share.of(1, 1), false));
-            boolean open = true;
-            while (open && causes.size() < MOST_CAUSES) {
-                Found best = best(rest);
+            Topology originalLeft = left;
+            Topology originalRight = right;
+            Disagreement remaining = comparer.compare(left, right).orElse(new Disagreement(Share.of(1, 1), false));
+            boolean searching = true;
+            while (searching && causes.size() < MAX_CAUSES) {
+                Trial best = best(remaining);
                 if (best != null) {
                     causes.add(best.cause());
-                    take(best.change);
-                    rest = best.rest;
+                    apply(best.change);
+                    remaining = best.remaining;
                 }
-                open = best != null && !rest.share().isZero();
+                searching = best != null && !remaining.share().isZero();
             }
-            boolean whole = !causes.isEmpty() && rest.share().isZero();
-            Optional<Change> setting =
-                    whole && causes.size() == 1 ? setting(causes.get(0).change(), first, second) : Optional.empty();
+            boolean fullyExplained = !causes.isEmpty() && remaining.share().isZero();
+            Optional<Change> setting = fullyExplained && causes.size() == 1
+                    ? setting(causes.get(0).change(), originalLeft, originalRight)
+                    : Optional.empty();
             String leftKind = ChangeText.kind(left.rule().resolve(left));
             String rightKind = ChangeText.kind(right.rule().resolve(right));
-            boolean kin = whole || leftKind.equals(rightKind);
+            boolean sameKind = fullyExplained || leftKind.equals(rightKind);
             return new Diagnosis(
-                    causes, setting, whole ? List.of() : parts(), kin ? "" : leftKind, kin ? "" : rightKind);
+                    causes,
+                    setting,
+                    fullyExplained ? List.of() : parts(),
+                    sameKind ? "" : leftKind,
+                    sameKind ? "" : rightKind);
         }
 
-        private void take(Change change) {
+        private void apply(Change change) {
             if (change.side() == Side.LEFT) {
                 left = change.changed();
             } else {
                 right = change.changed();
-                comparison.keep(right);
+                comparer.cache(right);
             }
         }
 
-        private @Nullable Found best(Rest before) {
-            Found found = best(single(left, right), before);
-            if (found != null && found.rest.share().isZero()) {
-                return found;
+        private @Nullable Trial best(Disagreement before) {
+            Trial trial = best(candidateChanges(left, right), before);
+            if (trial != null && trial.remaining.share().isZero()) {
+                return trial;
             }
-            Found set = best(settings(left, right), before);
-            return set == null || (found != null && found.rest.share().compareTo(set.rest.share()) <= 0) ? found : set;
+            Trial settingTrial = best(settings(left, right), before);
+            return settingTrial == null
+                            || (trial != null && trial.remaining.share().compareTo(settingTrial.remaining.share()) <= 0)
+                    ? trial
+                    : settingTrial;
         }
 
         /**
-         * The first change that is proved to make the two alike, else the one that leaves least, if that is half or
-         * less.
+         * Returns the first change that gives an exact match, or else the best change that at least halves the
+         * disagreement, or null.
          */
-        private @Nullable Found best(List<Change> changes, Rest before) {
-            Found best = null;
+        private @Nullable Trial best(List<Change> changes, Disagreement before) {
+            Trial best = null;
             for (Change change : changes) {
-                Found found = tried(change);
-                if (found == null || !before.isHalvedBy(found.rest)) {
+                Trial trial = evaluate(change);
+                if (trial == null || !before.isHalvedBy(trial.remaining)) {
                     continue;
                 }
-                if (found.isProved()) {
-                    return found;
+                if (trial.isExactMatch()) {
+                    return trial;
                 }
-                if (best == null || found.rest.share().compareTo(best.rest.share()) < 0) {
-                    best = found;
+                if (best == null || trial.remaining.share().compareTo(best.remaining.share()) < 0) {
+                    best = trial;
                 }
             }
             return best;
         }
 
-        private @Nullable Found tried(Change change) {
+        private @Nullable Trial evaluate(Change change) {
             boolean onLeft = change.side() == Side.LEFT;
-            return comparison
-                    .compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
-                    .map(rest -> new Found(change, rest))
+            return comparer.compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
+                    .map(remaining -> new Trial(change, remaining))
                     .orElse(null);
         }
 
-        private Optional<Change> setting(Change cause, Topology first, Topology second) {
-            if (SETTLED.contains(cause.aspect())) {
+        private Optional<Change> setting(Change cause, Topology originalLeft, Topology originalRight) {
+            if (DIRECTLY_CONFIGURABLE.contains(cause.aspect())) {
                 return Optional.empty();
             }
-            left = first;
-            right = second;
-            Rest before = new Rest(Share.of(1, 1), false);
+            left = originalLeft;
+            right = originalRight;
+            Disagreement before = new Disagreement(Share.of(1, 1), false);
             return Optional.ofNullable(best(settings(left, right), before))
-                    .filter(found -> found.rest.share().isZero())
-                    .map(Found::change);
+                    .filter(trial -> trial.remaining.share().isZero())
+                    .map(Trial::change);
         }
 
         /**
-         * What each other part that differs makes by itself: the right with that part as the left has it, against the
-         * right.
+         * Measures each remaining difference in isolation, by applying it to the right topology and comparing with the
+         * original.
          */
         private List<Cause> parts() {
             List<Cause> parts = new ArrayList<>();
             Set<String> names = new HashSet<>();
-            for (Change change : single(right, left)) {
-                boolean mixed = change.aspect() == Aspect.HASH; // whose two parts are there by themselves
-                // Some change the left, for what it lacks; others say the same in another way.
-                if (mixed || change.side() == Side.RIGHT || !names.add(change.name())) {
+            for (Change change : candidateChanges(right, left)) {
+                boolean isCombined =
+                        change.aspect() == Aspect.HASH; // the key hash and point hash are also listed separately
+                // Skip changes that apply to the other side, and duplicates.
+                if (isCombined || change.side() == Side.RIGHT || !names.add(change.name())) {
                     continue;
                 }
-                comparison
-                        .compare(change.changed(), right)
-                        .filter(rest -> !rest.share().isZero())
-                        .ifPresent(rest -> parts.add(new Cause(change.flipped(), rest.share(), rest.exact())));
+                comparer.compare(change.changed(), right)
+                        .filter(remaining -> !remaining.share().isZero())
+                        .ifPresent(remaining ->
+                                parts.add(new Cause(change.flipped(), remaining.share(), remaining.exact())));
             }
             return parts;
         }
 
-        private static List<Change> single(Topology from, Topology to) {
+        private static List<Change> candidateChanges(Topology from, Topology to) {
             List<Change> changes = new ArrayList<>(NodeChanges.of(from, to));
             changes.addAll(
-                    ParameterChanges.areOfOneDialect(from, to)
+                    ParameterChanges.haveSameDialect(from, to)
                             ? ParameterChanges.of(from, to)
                             : RuleChanges.of(from, to));
             return changes;

@@ -20,35 +20,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where two systems that should agree give a key to different servers. It is exact over all positions.
+ * The exact disagreement between two placements that are supposed to assign keys identically.
  *
- * <p>The two sides may have different names for one server; {@link NodeMatch} pairs them. Sides with different key
- * hashes have no common positions, so {@link KeyDifference} counts keys for them.
+ * <p>The two sides may use different names for the same server; {@link NodeMatch} pairs them. Placements with different
+ * key hashes cannot be compared by position; use {@link KeyDifference} for them.
  *
- * @param share the part of all keys on which they disagree; zero proves that they agree
- * @param first the lowest position on which they disagree; of a table, only the first 2^20 entries are searched
+ * @param share the share of all keys with different owners; zero proves that the placements agree
+ * @param first the lowest position with different owners; for a table, only the first 2^20 entries are searched
  */
 public record Difference(Share share, Optional<FirstPosition> first) {
 
-    /** How many residues are looked through for the first position that differs. */
-    private static final int MOST_RESIDUES = 1 << 20;
+    private static final int MAX_SEARCHED_RESIDUES = 1 << 20;
 
     /**
-     * A position that two placements give different nodes.
+     * A position that the two placements assign to different nodes.
      *
      * @param position the position
-     * @param left the node on the left
-     * @param right the node on the right
+     * @param left its owner in the left placement
+     * @param right its owner in the right placement
      */
     public record FirstPosition(Position position, Node left, Node right) {}
 
-    /** Whether the two can be compared over the whole space. */
+    /** Returns whether the placements can be compared exactly. */
     public static boolean isExact(Placement left, Placement right) {
         return Movement.isExact(left, right);
     }
 
     /**
-     * Compares two placements of one key hash. O(points of both).
+     * Compares two placements with the same key hash, in time linear in their points.
      *
      * @throws IllegalArgumentException if they cannot be {@linkplain #isExact compared exactly}
      */
@@ -64,18 +63,18 @@ public record Difference(Share share, Optional<FirstPosition> first) {
                 share = share.plus(flow.share());
             }
         }
-        return new Difference(share, share.isZero() ? Optional.empty() : first(left, right, match));
+        return new Difference(share, share.isZero() ? Optional.empty() : findFirst(left, right, match));
     }
 
-    /** Makes no flows, because a diagnosis compares large rings many times. */
+    /** Compares arcs without building flows, because a diagnosis compares large rings many times. */
     private static Difference between(Arcs left, Arcs right, NodeMatch match, KeyMeasure measure) {
-        int[] same = sameNumbers(left, right, match);
+        int[] leftIndexes = matchIndexes(left, right, match);
         KeyMeasure.Tally tally = measure.tally();
         List<FirstPosition> first = new ArrayList<>(1);
         ArcSweep.forEach(left, right, (leftCell, rightCell, from, to) -> {
-            if (same[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
+            if (leftIndexes[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
                 tally.add(from, to);
-                // A narrow hash never reaches some positions. They add nothing, and they are not the first.
+                // Do not report a position that a narrow hash can never produce.
                 if (first.isEmpty() && !tally.share().isZero()) {
                     first.add(new FirstPosition(from, left.owner(leftCell), right.owner(rightCell)));
                 }
@@ -84,21 +83,21 @@ public record Difference(Share share, Optional<FirstPosition> first) {
         return new Difference(tally.share(), first.stream().findFirst());
     }
 
-    /** For the number of each owner on the right that of the same node on the left, or -1. */
-    private static int[] sameNumbers(Arcs left, Arcs right, NodeMatch match) {
-        Map<String, Integer> numbers = new HashMap<>();
-        left.nodes().forEach(node -> numbers.put(node.id(), numbers.size()));
-        int[] same = new int[right.nodes().size() + 1];
-        Arrays.fill(same, -1);
+    /** Maps each right node index to the index of the matching left node, or -1. */
+    private static int[] matchIndexes(Arcs left, Arcs right, NodeMatch match) {
+        Map<String, Integer> indexById = new HashMap<>();
+        left.nodes().forEach(node -> indexById.put(node.id(), indexById.size()));
+        int[] leftIndexes = new int[right.nodes().size() + 1];
+        Arrays.fill(leftIndexes, -1);
         for (int i = 0; i < right.nodes().size(); i++) {
-            Integer number = match.idOf(right.nodes().get(i)).map(numbers::get).orElse(null);
-            same[i] = number == null ? -1 : number;
+            Integer index = match.idOf(right.nodes().get(i)).map(indexById::get).orElse(null);
+            leftIndexes[i] = index == null ? -1 : index;
         }
-        same[right.nodes().size()] = left.nodes().size();
-        return same;
+        leftIndexes[right.nodes().size()] = left.nodes().size();
+        return leftIndexes;
     }
 
-    private static Optional<FirstPosition> first(Placement left, Placement right, NodeMatch match) {
+    private static Optional<FirstPosition> findFirst(Placement left, Placement right, NodeMatch match) {
         List<Position> starts = new ArrayList<>();
         addStarts(left.ownership(), starts);
         addStarts(right.ownership(), starts);
@@ -115,7 +114,7 @@ public record Difference(Share share, Optional<FirstPosition> first) {
                 starts.add(arcs.start(cell));
             }
         } else if (ownership instanceof Residues residues) {
-            for (long residue = 0; residue < Math.min(MOST_RESIDUES, residues.modulus()); residue++) {
+            for (long residue = 0; residue < Math.min(MAX_SEARCHED_RESIDUES, residues.modulus()); residue++) {
                 starts.add(Position.of(residue));
             }
         }

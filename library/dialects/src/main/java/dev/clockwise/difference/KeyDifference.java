@@ -6,23 +6,24 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Counts the keys that a placement gives other nodes than another one, or than a real program did. Not thread-safe.
+ * Counts the keys on which a placement disagrees with another placement or with owners recorded from a real program.
+ * Not thread-safe.
  */
 public final class KeyDifference {
 
     /**
-     * A key that two placements give different nodes.
+     * A key that the two sides assign to different nodes.
      *
-     * @param key its bytes
-     * @param left the node on the left
-     * @param right the node on the right
+     * @param key the key
+     * @param left its owner on the left side
+     * @param right its owner on the right side
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called
     public record FirstKey(byte[] key, Node left, Node right) {}
 
-    /** Who owns which key, by a placement or by what was recorded. */
+    /** Looks up key owners, in a placement or in recorded results. */
     public interface Owners {
-        /** The owner of the key that is a range of bytes. */
+        /** Returns the owner of the key in the given byte range. */
         Node owner(byte[] bytes, int offset, int length);
     }
 
@@ -33,37 +34,38 @@ public final class KeyDifference {
     private long different;
     private Optional<FirstKey> first = Optional.empty();
 
-    /** A counter at zero. */
+    /** Creates an empty counter. */
     public KeyDifference(Placement left, Owners right) {
         this.left = left;
         this.right = right;
         this.match = NodeMatch.with(left.topology());
     }
 
-    /** Counts the key that is a range of bytes. */
+    /** Counts the key in the given byte range. */
     public void add(byte[] bytes, int offset, int length) {
-        Node before = left.owner(bytes, offset, length);
-        Node after = right.owner(bytes, offset, length);
+        Node leftOwner = left.owner(bytes, offset, length);
+        Node rightOwner = right.owner(bytes, offset, length);
         keys++;
-        if (!match.isSame(before, after)) {
+        if (!match.isSame(leftOwner, rightOwner)) {
             different++;
             if (first.isEmpty()) {
-                first = Optional.of(new FirstKey(Arrays.copyOfRange(bytes, offset, offset + length), before, after));
+                first = Optional.of(
+                        new FirstKey(Arrays.copyOfRange(bytes, offset, offset + length), leftOwner, rightOwner));
             }
         }
     }
 
-    /** How many keys were counted. */
+    /** Returns the number of keys counted. */
     public long keys() {
         return keys;
     }
 
-    /** How many of them have different nodes. */
+    /** Returns the number of counted keys with different owners. */
     public long different() {
         return different;
     }
 
-    /** The first of these. */
+    /** Returns the first counted key with different owners, if any. */
     public Optional<FirstKey> first() {
         return first;
     }

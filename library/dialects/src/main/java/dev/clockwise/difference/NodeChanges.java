@@ -22,213 +22,223 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Changes of the nodes on the left, each towards what the nodes on the right have. Not thread-safe. */
+/** Proposes changes to the left topology's nodes that make them match the right topology's. Not thread-safe. */
 final class NodeChanges {
 
-    /** The attribute that holds the server as another system spells it. */
+    /** The attribute that contains the server name as another system writes it. */
     static final String SERVER = "server";
 
-    /** The attributes that say which server a node is. */
-    private static final List<String> IDENTITY = List.of(SERVER, "name", "socket");
+    /** The attributes that identify a node's server. */
+    private static final List<String> IDENTITY_ATTRIBUTES = List.of(SERVER, "name", "socket");
 
-    /** How many nodes of a list are named. */
-    private static final int NAMED = 4;
+    private static final int MAX_LISTED_IDS = 4;
 
     private final Topology left;
     private final Topology right;
     private final List<Node> onlyRight;
-    /** For each node on the left that is on the right too, that one. */
-    private final Map<Node, Node> twins = new LinkedHashMap<>();
+    /** Maps each left node to the matching right node, if there is one. */
+    private final Map<Node, Node> counterparts = new LinkedHashMap<>();
 
-    private final PossibleChanges candidates = new PossibleChanges();
+    private final CandidateChanges candidates = new CandidateChanges();
 
-    private NodeChanges(Topology changed, Topology other) {
+    private NodeChanges(Topology changed, Topology reference) {
         left = changed;
-        right = other;
+        right = reference;
         NodeMatch match = NodeMatch.with(left);
         onlyRight = match.unmatched(right);
         Map<String, Node> byId = new HashMap<>();
         match.pairs(right).forEach(pair -> byId.putIfAbsent(pair.matched().id(), pair.other()));
         for (Node node : left.nodes()) {
-            Node twin = byId.get(node.id());
-            if (twin != null) {
-                twins.put(node, twin);
+            Node counterpart = byId.get(node.id());
+            if (counterpart != null) {
+                counterparts.put(node, counterpart);
             }
         }
     }
 
-    /** The changes, those that leave the fewest doubts first. */
+    /** Returns the candidate changes, least ambiguous first. */
     static List<Change> of(Topology left, Topology right) {
         NodeChanges changes = new NodeChanges(left, right);
-        changes.members();
-        changes.weights();
-        changes.order();
-        changes.attributes();
-        changes.serverOfAddress();
+        changes.addMembershipChange();
+        changes.addWeightChange();
+        changes.addOrderChanges();
+        changes.addAttributeChanges();
+        changes.addServerFromAddressChange();
         NodeChanges others = new NodeChanges(right, left);
-        others.serverOfAddress();
+        others.addServerFromAddressChange();
         List<Change> all = new ArrayList<>(changes.candidates.changes());
         others.candidates.changes().forEach(change -> all.add(change.flipped()));
         NodeChanges rest = new NodeChanges(left, right);
-        rest.spelling();
-        rest.points();
+        rest.addNameChanges();
+        rest.addPointChange();
         all.addAll(rest.candidates.changes());
         return all;
     }
 
-    private void members() {
-        List<Node> onlyLeft =
-                left.nodes().stream().filter(node -> !twins.containsKey(node)).toList();
+    private void addMembershipChange() {
+        List<Node> onlyLeft = left.nodes().stream()
+                .filter(node -> !counterparts.containsKey(node))
+                .toList();
         if (onlyLeft.isEmpty() && onlyRight.isEmpty()) {
             return;
         }
-        candidates.add(Aspect.NODES, members(left, onlyLeft, onlyRight), members(right, onlyRight, onlyLeft), () -> {
-            boolean listed = isListedAlike();
-            List<Node> nodes = new ArrayList<>(onlyRight);
-            twins.forEach((node, twin) -> nodes.add(listed ? inOrderOf(node, twin) : node));
-            return left(nodes);
-        });
+        candidates.add(
+                Aspect.NODES,
+                describeMembers(left, onlyLeft, onlyRight),
+                describeMembers(right, onlyRight, onlyLeft),
+                () -> {
+                    boolean listed = hasSameListOrder();
+                    List<Node> nodes = new ArrayList<>(onlyRight);
+                    counterparts.forEach(
+                            (node, counterpart) -> nodes.add(listed ? withOrderOf(node, counterpart) : node));
+                    return leftWithNodes(nodes);
+                });
     }
 
-    private static String members(Topology topology, List<Node> only, List<Node> missing) {
+    private static String describeMembers(Topology topology, List<Node> only, List<Node> missing) {
         String with = only.isEmpty() ? "" : " with " + ChangeText.ids(only);
         String without =
                 missing.isEmpty() ? "" : (only.isEmpty() ? " without " : " and without ") + ChangeText.ids(missing);
         return topology.nodes().size() + with + without;
     }
 
-    /** Whether the nodes of both sides are listed in the same order. */
-    private boolean isListedAlike() {
+    /** Returns whether the common nodes have the same relative order on both sides. */
+    private boolean hasSameListOrder() {
         List<Node> listed = Listing.of(left).stream()
-                .map(twins::get)
-                .filter(twin -> twin != null)
+                .map(counterparts::get)
+                .filter(counterpart -> counterpart != null)
                 .toList();
         Set<Node> common = new HashSet<>(listed);
         return listed.equals(Listing.of(right).stream().filter(common::contains).toList());
     }
 
-    private static Node inOrderOf(Node node, Node twin) {
-        return node.withAttribute(Listing.ORDER, twin.attribute(Listing.ORDER));
+    private static Node withOrderOf(Node node, Node counterpart) {
+        return node.withAttribute(Listing.ORDER, counterpart.attribute(Listing.ORDER));
     }
 
-    private void weights() {
-        List<Node> other = differing((node, twin) -> node.weight().compareTo(twin.weight()) != 0);
-        if (other.isEmpty()) {
+    private void addWeightChange() {
+        List<Node> mismatched = differing((node, counterpart) -> node.weight().compareTo(counterpart.weight()) != 0);
+        if (mismatched.isEmpty()) {
             return;
         }
         candidates.add(
                 Aspect.WEIGHTS,
-                weights(other),
-                weightsThere(other, other.stream().map(this::other).toList()),
-                () -> changed((node, twin) -> node.withWeight(twin.weight())));
+                describeWeights(mismatched),
+                describeOtherWeights(
+                        mismatched, mismatched.stream().map(this::counterpartOf).toList()),
+                () -> mapMatchedNodes((node, counterpart) -> node.withWeight(counterpart.weight())));
     }
 
-    /** The weights of nodes, such as {@code a, b, c weigh 3}, or {@code a=2, b=3}. */
-    private static String weights(List<Node> nodes) {
+    /** Describes weights in the form {@code a, b, c weigh 3} or {@code a=2, b=3}. */
+    private static String describeWeights(List<Node> nodes) {
         boolean equal = nodes.stream().map(Node::weight).distinct().count() == 1;
         if (equal) {
             return ChangeText.ids(nodes)
                     + (nodes.size() == 1 ? " weighs " : " weigh ")
                     + nodes.get(0).weight().toPlainString();
         }
-        List<Node> each = nodes.stream()
+        List<Node> labeled = nodes.stream()
                 .map(node -> Node.of(node.id() + "=" + node.weight().toPlainString()))
                 .toList();
-        return ChangeText.ids(each);
+        return ChangeText.ids(labeled);
     }
 
-    /** The weights that the same nodes have on the other side. */
-    private static String weightsThere(List<Node> nodes, List<Node> others) {
+    /** Describes the weights of the same nodes on the other side. */
+    private static String describeOtherWeights(List<Node> nodes, List<Node> others) {
         boolean equal = Stream.of(nodes, others)
                 .allMatch(side -> side.stream().map(Node::weight).distinct().count() == 1);
-        return equal ? others.get(0).weight().toPlainString() : weights(others);
+        return equal ? others.get(0).weight().toPlainString() : describeWeights(others);
     }
 
-    private void order() {
-        List<Node> other = differing(
-                (node, twin) -> !Objects.equals(node.attribute(Listing.ORDER), twin.attribute(Listing.ORDER)));
-        boolean ids = twins.entrySet().stream()
+    private void addOrderChanges() {
+        List<Node> mismatched = differing((node, counterpart) ->
+                !Objects.equals(node.attribute(Listing.ORDER), counterpart.attribute(Listing.ORDER)));
+        boolean idsDiffer = counterparts.entrySet().stream()
                 .anyMatch(pair -> !pair.getKey().id().equals(pair.getValue().id()));
-        if (other.isEmpty() && !ids) {
+        if (mismatched.isEmpty() && !idsDiffer) {
             return;
         }
-        if (!other.isEmpty()) {
-            String leftList = list(left);
-            String rightList = list(right);
-            boolean alike = leftList.equals(rightList);
+        if (!mismatched.isEmpty()) {
+            String leftList = describeList(left);
+            String rightList = describeList(right);
+            boolean sameText = leftList.equals(rightList);
             candidates.add(
                     Aspect.ORDER,
-                    alike ? place(other.get(0)) : leftList,
-                    alike ? place(other(other.get(0))) : rightList,
-                    () -> changed(NodeChanges::inOrderOf));
+                    sameText ? describeOrder(mismatched.get(0)) : leftList,
+                    sameText ? describeOrder(counterpartOf(mismatched.get(0))) : rightList,
+                    () -> mapMatchedNodes(NodeChanges::withOrderOf));
         }
-        if (ids) {
-            // Without an order, that of ids counts, which spelling changes.
-            Map<Node, Integer> places = new HashMap<>();
-            candidates.add(Aspect.ORDER, list(left), list(right), () -> {
-                Listing.of(right).forEach(node -> places.put(node, places.size()));
-                return changed((node, twin) ->
-                        node.withAttribute(Listing.ORDER, String.valueOf(places.getOrDefault(twin, 0))));
+        if (idsDiffer) {
+            // Without explicit orders, nodes are sorted by id, so different ids can change the order.
+            Map<Node, Integer> indexes = new HashMap<>();
+            candidates.add(Aspect.ORDER, describeList(left), describeList(right), () -> {
+                Listing.of(right).forEach(node -> indexes.put(node, indexes.size()));
+                return mapMatchedNodes((node, counterpart) ->
+                        node.withAttribute(Listing.ORDER, String.valueOf(indexes.getOrDefault(counterpart, 0))));
             });
         }
     }
 
-    private Node other(Node node) {
-        return twins.getOrDefault(node, node);
+    private Node counterpartOf(Node node) {
+        return counterparts.getOrDefault(node, node);
     }
 
-    private static String place(Node node) {
+    private static String describeOrder(Node node) {
         return node.id() + " at " + ChangeText.orNone(node.attribute(Listing.ORDER));
     }
 
-    private static String list(Topology topology) {
+    private static String describeList(Topology topology) {
         List<Node> listed = Listing.of(topology);
-        return String.join(", ", listed.stream().limit(NAMED).map(Node::id).toList())
-                + (listed.size() > NAMED ? ", …" : "");
+        return String.join(
+                        ", ",
+                        listed.stream().limit(MAX_LISTED_IDS).map(Node::id).toList())
+                + (listed.size() > MAX_LISTED_IDS ? ", …" : "");
     }
 
-    private void attributes() {
+    private void addAttributeChanges() {
         Set<String> names = new TreeSet<>();
-        twins.forEach((node, twin) -> {
+        counterparts.forEach((node, counterpart) -> {
             names.addAll(node.attributes().keySet());
-            names.addAll(twin.attributes().keySet());
+            names.addAll(counterpart.attributes().keySet());
         });
         names.remove(Listing.ORDER);
         for (String name : names) {
-            List<Node> other = differing((node, twin) -> !Objects.equals(node.attribute(name), twin.attribute(name)));
-            if (!other.isEmpty()) {
-                Node first = other.get(0);
-                String more = other.size() == 1 ? "" : " (and " + (other.size() - 1) + " more)";
+            List<Node> mismatched = differing(
+                    (node, counterpart) -> !Objects.equals(node.attribute(name), counterpart.attribute(name)));
+            if (!mismatched.isEmpty()) {
+                Node first = mismatched.get(0);
+                String more = mismatched.size() == 1 ? "" : " (and " + (mismatched.size() - 1) + " more)";
                 candidates.add(
                         Aspect.ATTRIBUTE,
                         name,
-                        attribute(first, name, left),
-                        attribute(other(first), name, right) + more,
-                        () -> changed((node, twin) -> node.withAttribute(name, twin.attribute(name))));
+                        describeAttribute(first, name, left),
+                        describeAttribute(counterpartOf(first), name, right) + more,
+                        () -> mapMatchedNodes(
+                                (node, counterpart) -> node.withAttribute(name, counterpart.attribute(name))));
             }
         }
     }
 
-    private static String attribute(Node node, String name, Topology topology) {
+    private static String describeAttribute(Node node, String name, Topology topology) {
         String value = node.attribute(name);
         boolean byId = name.equals(SERVER) && topology.rule() instanceof DialectRule;
         return node.id() + (value != null ? " has " + value : byId ? " has none, so its id is hashed," : " has none");
     }
 
-    private void serverOfAddress() {
+    private void addServerFromAddressChange() {
         Topology changed = withServers(left);
         if (changed.nodes().equals(left.nodes())) {
             return;
         }
-        for (Map.Entry<Node, Node> pair : twins.entrySet()) {
+        for (Map.Entry<Node, Node> pair : counterparts.entrySet()) {
             Node node = pair.getKey();
             if (NodeMatch.hasOtherAddress(node)) {
-                String there = pair.getValue().attribute(SERVER);
+                String otherServer = pair.getValue().attribute(SERVER);
                 candidates.add(
                         Aspect.ATTRIBUTE,
                         SERVER,
                         idInsteadOfAddress(node),
-                        there == null ? pair.getValue().id() : there,
+                        otherServer == null ? pair.getValue().id() : otherServer,
                         () -> changed);
                 return;
             }
@@ -239,27 +249,27 @@ final class NodeChanges {
         return node.id() + " has none, so its id is hashed, not its address " + NodeMatch.bareAddress(node) + ",";
     }
 
-    /** The topology with the attribute {@code server} of each node that has none set to its address. */
+    /** Returns a copy in which each node without a {@code server} attribute uses its address for it. */
     static Topology withServers(Topology topology) {
-        return each(
+        return mapNodes(
                 topology,
                 node -> NodeMatch.hasOtherAddress(node)
                         ? node.withAttribute(SERVER, NodeMatch.bareAddress(node))
                         : node);
     }
 
-    /** All that says which server a node is, where ids differ too. */
-    private void spelling() {
-        List<Node> other = differing((node, twin) -> !node.id().equals(twin.id()));
-        if (other.isEmpty()) {
+    /** Proposes copying the id, address and identity attributes if matching nodes have different ids. */
+    private void addNameChanges() {
+        List<Node> mismatched = differing((node, counterpart) -> !node.id().equals(counterpart.id()));
+        if (mismatched.isEmpty()) {
             return;
         }
-        Node first = other.get(0);
+        Node first = mismatched.get(0);
         candidates.add(
                 Aspect.SPELLING,
-                RuleChanges.sample(left, first),
-                RuleChanges.sample(right, other(first)),
-                () -> changed(NodeChanges::spelledAs));
+                RuleChanges.describeHashInput(left, first),
+                RuleChanges.describeHashInput(right, counterpartOf(first)),
+                () -> mapMatchedNodes(NodeChanges::withIdentityOf));
         if (left.rule().resolve(left) instanceof RingRule from
                 && right.rule().resolve(right) instanceof RingRule to
                 && from.hasLabels()
@@ -267,72 +277,74 @@ final class NodeChanges {
                 && !from.label().equals(to.label())) {
             candidates.add(
                     Aspect.SPELLING,
-                    RuleChanges.sample(left, first) + " (" + from.label() + ")",
-                    RuleChanges.sample(right, other(first)) + " (" + to.label() + ")",
+                    RuleChanges.describeHashInput(left, first) + " (" + from.label() + ")",
+                    RuleChanges.describeHashInput(right, counterpartOf(first)) + " (" + to.label() + ")",
                     () -> Topology.of(
                             from.withLabel(to.label()),
-                            changed(NodeChanges::spelledAs).nodes()));
+                            mapMatchedNodes(NodeChanges::withIdentityOf).nodes()));
         }
     }
 
-    private static Node spelledAs(Node node, Node twin) {
-        Node spelled = Node.of(twin.id())
+    private static Node withIdentityOf(Node node, Node counterpart) {
+        Node renamed = Node.of(counterpart.id())
                 .withWeight(node.weight())
                 .withZone(node.zone())
                 .withPoints(node.points())
-                .withAddress(twin.address());
+                .withAddress(counterpart.address());
         for (Map.Entry<String, String> attribute : node.attributes().entrySet()) {
-            spelled = spelled.withAttribute(attribute.getKey(), attribute.getValue());
+            renamed = renamed.withAttribute(attribute.getKey(), attribute.getValue());
         }
-        for (String name : IDENTITY) {
-            spelled = spelled.withAttribute(name, twin.attribute(name));
+        for (String name : IDENTITY_ATTRIBUTES) {
+            renamed = renamed.withAttribute(name, counterpart.attribute(name));
         }
-        return spelled;
+        return renamed;
     }
 
-    private void points() {
-        List<Node> other = differing((node, twin) -> !node.points().equals(twin.points()));
-        if (other.isEmpty()) {
+    private void addPointChange() {
+        List<Node> mismatched = differing((node, counterpart) -> !node.points().equals(counterpart.points()));
+        if (mismatched.isEmpty()) {
             return;
         }
-        Node first = other.get(0);
+        Node first = mismatched.get(0);
         candidates.add(
                 Aspect.NAMED_POINTS,
-                points(first, other(first), left.rule()),
-                points(other(first), first, right.rule()),
-                () -> changed((node, twin) -> node.withPoints(twin.points())));
+                describePoints(first, counterpartOf(first), left.rule()),
+                describePoints(counterpartOf(first), first, right.rule()),
+                () -> mapMatchedNodes((node, counterpart) -> node.withPoints(counterpart.points())));
     }
 
-    private static String points(Node node, Node twin, PlacementRule rule) {
-        int same = (int) IntStream.range(
-                        0, Math.min(node.points().size(), twin.points().size()))
-                .takeWhile(i -> node.points().get(i).equals(twin.points().get(i)))
+    private static String describePoints(Node node, Node counterpart, PlacementRule rule) {
+        int commonPrefix = (int) IntStream.range(
+                        0, Math.min(node.points().size(), counterpart.points().size()))
+                .takeWhile(i -> node.points().get(i).equals(counterpart.points().get(i)))
                 .count();
         return node.id() + " with " + node.points().size()
-                + (same < node.points().size() && rule.spaceOfGivenPoints().isPresent()
-                        ? ", of which point " + same + " is "
+                + (commonPrefix < node.points().size()
+                                && rule.spaceOfGivenPoints().isPresent()
+                        ? ", of which point " + commonPrefix + " is "
                                 + rule.spaceOfGivenPoints()
                                         .get()
-                                        .format(node.points().get(same))
+                                        .format(node.points().get(commonPrefix))
                         : "");
     }
 
     private List<Node> differing(BiPredicate<Node, Node> differ) {
-        return twins.entrySet().stream()
+        return counterparts.entrySet().stream()
                 .filter(pair -> differ.test(pair.getKey(), pair.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private Topology changed(BinaryOperator<Node> step) {
-        return each(left, node -> twins.containsKey(node) ? step.apply(node, other(node)) : node);
+    private Topology mapMatchedNodes(BinaryOperator<Node> mapper) {
+        return mapNodes(left, node -> counterparts.containsKey(node) ? mapper.apply(node, counterpartOf(node)) : node);
     }
 
-    private Topology left(List<Node> nodes) {
+    private Topology leftWithNodes(List<Node> nodes) {
         return Topology.of(left.rule(), nodes);
     }
 
-    private static Topology each(Topology topology, UnaryOperator<Node> step) {
-        return Topology.of(topology.rule(), topology.nodes().stream().map(step).toList());
+    private static Topology mapNodes(Topology topology, UnaryOperator<Node> mapper) {
+        return Topology.of(
+                topology.rule(), topology.nodes().stream().map(mapper).toList());
     }
 }

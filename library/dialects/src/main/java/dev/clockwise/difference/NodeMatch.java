@@ -12,12 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which node of one topology is which of another: the one of the same id, or else the one that is the same server,
- * however it is spelled.
+ * Matches nodes to those of a reference topology: by id if possible, otherwise by server name.
  *
- * <p>A server is identified by a node's id, address and the attributes {@code server}, {@code name} and {@code socket},
- * without a scheme before it, without the port 11211 and without regard to case. Spellings that two nodes of a topology
- * share report nothing. Immutable and thread-safe.
+ * <p>A node's server names are its id, its address, and its {@code server}, {@code name} and {@code socket} attributes.
+ * Comparison ignores case, the URI scheme and the default port 11211. A name shared by two reference nodes is not used.
+ * Immutable and thread-safe.
  */
 public final class NodeMatch {
 
@@ -25,50 +24,50 @@ public final class NodeMatch {
 
     private static final String ADDRESS = "address";
 
-    /** A node and the word for what of it has a spelling. */
-    private record Spelled(Node node, String by) {}
+    /** A node and the field that one of its names comes from. */
+    private record Alias(Node node, String source) {}
 
     /**
-     * A node of the topology matched with, and the node of another one that is the same.
+     * Two nodes that represent the same server.
      *
-     * @param matched the node of the topology matched with
-     * @param other the node of the other one
-     * @param by what shows that they are the same: {@code id}, {@code address} or the name of an attribute
+     * @param matched the node in the reference topology
+     * @param other the node in the other topology
+     * @param by the field that matched: {@code id}, {@code address} or an attribute name
      */
     public record Pair(Node matched, Node other, String by) {
 
-        /** Whether the ids are not the same, and the address of one of them explained it. */
+        /** Returns whether the ids differ and the nodes were matched by an address. */
         public boolean isByAddress() {
             return by.equals(ADDRESS);
         }
     }
 
-    private final Map<String, Spelled> bySpelling;
+    private final Map<String, Alias> byAlias;
     private final Map<String, Node> byId;
 
-    private NodeMatch(Map<String, Spelled> bySpelling, Map<String, Node> byId) {
-        this.bySpelling = bySpelling;
+    private NodeMatch(Map<String, Alias> byAlias, Map<String, Node> byId) {
+        this.byAlias = byAlias;
         this.byId = byId;
     }
 
-    /** A match of any node with those of {@code topology}. O(nodes). */
+    /** Creates a matcher for the given reference topology. O(nodes). */
     public static NodeMatch with(Topology topology) {
-        Map<String, Spelled> bySpelling = new HashMap<>();
+        Map<String, Alias> byAlias = new HashMap<>();
         Set<String> ambiguous = new LinkedHashSet<>();
         Map<String, Node> byId = new HashMap<>();
         for (Node node : topology.nodes()) {
             byId.put(node.id(), node);
-            spellings(node).forEach((spelling, by) -> {
-                if (bySpelling.put(spelling, new Spelled(node, by)) != null) {
-                    ambiguous.add(spelling);
+            aliases(node).forEach((alias, source) -> {
+                if (byAlias.put(alias, new Alias(node, source)) != null) {
+                    ambiguous.add(alias);
                 }
             });
         }
-        bySpelling.keySet().removeAll(ambiguous);
-        return new NodeMatch(bySpelling, byId);
+        byAlias.keySet().removeAll(ambiguous);
+        return new NodeMatch(byAlias, byId);
     }
 
-    /** The id that the node has in the topology matched with; empty where that has no such node. */
+    /** Returns the id of the matching reference node, if any. */
     Optional<String> idOf(Node node) {
         if (node.isNone()) {
             return Optional.of(node.id());
@@ -76,75 +75,78 @@ public final class NodeMatch {
         return of(node).map(pair -> pair.matched().id());
     }
 
-    /** The node with the one that it is in the topology matched with; empty where that has no such node. */
+    /** Pairs a node with the matching reference node, if any. */
     public Optional<Pair> of(Node node) {
         Node same = byId.get(node.id());
         if (same != null) {
             return Optional.of(new Pair(same, node, ID));
         }
-        for (Map.Entry<String, String> spelling : spellings(node).entrySet()) {
-            Spelled spelled = bySpelling.get(spelling.getKey());
-            if (spelled != null) {
-                String by =
-                        spelling.getValue().equals(ID) || spelled.by.equals(ADDRESS) ? spelled.by : spelling.getValue();
-                return Optional.of(new Pair(spelled.node, node, by));
+        for (Map.Entry<String, String> alias : aliases(node).entrySet()) {
+            Alias match = byAlias.get(alias.getKey());
+            if (match != null) {
+                String source =
+                        alias.getValue().equals(ID) || match.source.equals(ADDRESS) ? match.source : alias.getValue();
+                return Optional.of(new Pair(match.node, node, source));
             }
         }
         return Optional.empty();
     }
 
-    /** The nodes of {@code other} that have a match, with it. */
+    /** Returns a pair for each node of {@code other} that has a match. */
     public List<Pair> pairs(Topology other) {
         return other.nodes().stream().flatMap(node -> of(node).stream()).toList();
     }
 
-    /** Whether a node of the topology matched with is the same as another one. */
+    /** Returns whether {@code other} matches the reference node {@code matched}. */
     boolean isSame(Node matched, Node other) {
         return idOf(other).filter(matched.id()::equals).isPresent();
     }
 
-    /** The nodes of {@code other} that have no match. */
+    /** Returns the nodes of {@code other} that have no match. */
     public List<Node> unmatched(Topology other) {
         return other.nodes().stream().filter(node -> of(node).isEmpty()).toList();
     }
 
-    /** The spellings of a node's server, each with the word for what has it; the first of equal ones counts. */
-    private static Map<String, String> spellings(Node node) {
-        Map<String, String> spellings = new LinkedHashMap<>();
-        add(spellings, node.id(), ID);
+    /** Maps each of a node's normalized names to the first field that has it. */
+    private static Map<String, String> aliases(Node node) {
+        Map<String, String> aliases = new LinkedHashMap<>();
+        add(aliases, node.id(), ID);
         for (String attribute : List.of("server", "name", "socket")) {
             String value = node.attribute(attribute);
             if (value != null) {
-                add(spellings, value, attribute);
+                add(aliases, value, attribute);
             }
         }
         if (node.address() != null) {
-            add(spellings, node.address(), ADDRESS);
+            add(aliases, node.address(), ADDRESS);
         }
-        return spellings;
+        return aliases;
     }
 
-    private static void add(Map<String, String> spellings, String text, String by) {
-        String plain = plain(text);
-        spellings.putIfAbsent(plain, by);
-        int slash = plain.indexOf('/');
-        if (slash >= 0 && slash + 1 < plain.length() && Character.isDigit(plain.charAt(slash + 1))) {
-            spellings.putIfAbsent(plain.substring(slash + 1), by); // host/ip:port, as Java spells a socket address
+    private static void add(Map<String, String> aliases, String text, String source) {
+        String normalized = normalize(text);
+        aliases.putIfAbsent(normalized, source);
+        int slash = normalized.indexOf('/');
+        if (slash >= 0 && slash + 1 < normalized.length() && Character.isDigit(normalized.charAt(slash + 1))) {
+            aliases.putIfAbsent(
+                    normalized.substring(slash + 1), source); // Java formats a socket address as host/ip:port
         }
     }
 
-    private static String plain(String text) {
+    private static String normalize(String text) {
         return withoutScheme(text.toLowerCase(Locale.ROOT)).replaceFirst(":11211$", "");
     }
 
-    /** Whether the node has no attribute {@code server}, and an address that is not its id in another spelling. */
+    /**
+     * Returns whether the node lacks a {@code server} attribute and has an address that is not equivalent to its id.
+     */
     static boolean hasOtherAddress(Node node) {
         return node.address() != null
                 && node.attribute(NodeChanges.SERVER) == null
-                && !spellings(Node.of(node.id())).containsKey(plain(node.address()));
+                && !aliases(Node.of(node.id())).containsKey(normalize(node.address()));
     }
 
-    /** The address of a node that has one, without a scheme before it. */
+    /** Returns the node's address without its scheme. The node must have an address. */
     static String bareAddress(Node node) {
         return withoutScheme(String.valueOf(node.address()));
     }

@@ -16,22 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Changes of a parameter of the dialect on the left. */
+/** Proposes changes to the left topology's dialect or its parameters. */
 final class ParameterChanges {
 
     private ParameterChanges() {}
 
-    /** Whether both sides are of one dialect. */
-    static boolean areOfOneDialect(Topology left, Topology right) {
+    static boolean haveSameDialect(Topology left, Topology right) {
         return left.rule() instanceof DialectRule a
                 && right.rule() instanceof DialectRule b
                 && a.type().equals(b.type());
     }
 
-    /** Each parameter of one dialect with which the right is placed otherwise; none where the dialects differ. */
+    /** Returns a change for each parameter that differs, or none if the dialects differ. */
     static List<Change> of(Topology left, Topology right) {
-        PossibleChanges candidates = new PossibleChanges();
-        if (areOfOneDialect(left, right)
+        CandidateChanges candidates = new CandidateChanges();
+        if (haveSameDialect(left, right)
                 && left.rule() instanceof DialectRule from
                 && right.rule() instanceof DialectRule to) {
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
@@ -43,7 +42,7 @@ final class ParameterChanges {
                             parameter.name(),
                             ChangeText.orNone(before),
                             ChangeText.orNone(after),
-                            () -> with(left, from, parameter, after));
+                            () -> withParameter(left, from, parameter, after));
                 }
             }
         }
@@ -51,15 +50,15 @@ final class ParameterChanges {
     }
 
     /**
-     * Each other value of a parameter of the left with which it may do as a right of another dialect, or of none, does.
+     * Returns parameter changes that might make {@code changed} match a topology that does not use the same dialect.
      */
     static List<Change> settings(Topology changed, Topology other) {
-        PossibleChanges candidates = new PossibleChanges();
-        if (changed.rule() instanceof DialectRule from && !areOfOneDialect(changed, other)) {
-            Optional<PositionHash> aim = keyHash(other);
+        CandidateChanges candidates = new CandidateChanges();
+        if (changed.rule() instanceof DialectRule from && !haveSameDialect(changed, other)) {
+            Optional<PositionHash> targetHash = keyHash(other);
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
                 String before = value(from, parameter);
-                for (String after : values(parameter, aim)) {
+                for (String after : candidateValues(parameter, targetHash)) {
                     if (!before.equals(after)) {
                         candidates.add(
                                 Aspect.PARAMETER,
@@ -67,13 +66,13 @@ final class ParameterChanges {
                                 ChangeText.orNone(before),
                                 ChangeText.orNone(after),
                                 () -> {
-                                    Topology set = with(changed, from, parameter, after);
-                                    Optional<PositionHash> keys = keyHash(set);
-                                    boolean nearer = keys.equals(aim) || keys.equals(keyHash(changed));
-                                    if (!nearer) {
-                                        throw new IllegalArgumentException("another hash of keys");
+                                    Topology updated = withParameter(changed, from, parameter, after);
+                                    Optional<PositionHash> keys = keyHash(updated);
+                                    boolean isPlausible = keys.equals(targetHash) || keys.equals(keyHash(changed));
+                                    if (!isPlausible) {
+                                        throw new IllegalArgumentException("the key hash matches neither side");
                                     }
-                                    return set;
+                                    return updated;
                                 });
                     }
                 }
@@ -82,9 +81,9 @@ final class ParameterChanges {
         return candidates.changes();
     }
 
-    /** Each other value of each parameter of a dialect that is a choice. */
+    /** Returns a change for every alternative value of each enumerated parameter. */
     static List<Change> choices(Topology topology) {
-        PossibleChanges candidates = new PossibleChanges();
+        CandidateChanges candidates = new CandidateChanges();
         if (topology.rule() instanceof DialectRule from) {
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
                 String before = value(from, parameter);
@@ -95,7 +94,7 @@ final class ParameterChanges {
                                 parameter.name(),
                                 ChangeText.orNone(before),
                                 after,
-                                () -> with(topology, from, parameter, after));
+                                () -> withParameter(topology, from, parameter, after));
                     }
                 }
             }
@@ -103,9 +102,9 @@ final class ParameterChanges {
         return candidates.changes();
     }
 
-    /** Every other dialect over the same nodes, with the standard values of its parameters or one other value. */
+    /** Returns a change to every dialect, with default parameters or one non-default value. */
     static List<Change> dialects(Topology topology) {
-        PossibleChanges candidates = new PossibleChanges();
+        CandidateChanges candidates = new CandidateChanges();
         String before = topology.rule().type();
         for (Dialect dialect : Dialects.all()) {
             addDialect(candidates, topology, before, dialect, Map.of());
@@ -121,22 +120,26 @@ final class ParameterChanges {
     }
 
     private static void addDialect(
-            PossibleChanges candidates, Topology topology, String before, Dialect dialect, Map<String, String> values) {
-        String with = values.isEmpty()
+            CandidateChanges candidates,
+            Topology topology,
+            String before,
+            Dialect dialect,
+            Map<String, String> values) {
+        String suffix = values.isEmpty()
                 ? ""
                 : " " + values.toString().replace("{", "{ ").replace("=", ": ").replace("}", " }");
         candidates.add(
                 Aspect.DIALECT,
                 before,
-                dialect.name() + with,
+                dialect.name() + suffix,
                 () -> Topology.of(dialect.rule(values), topology.nodes()));
     }
 
-    private static Set<String> values(Dialect.Parameter parameter, Optional<PositionHash> aim) {
+    private static Set<String> candidateValues(Dialect.Parameter parameter, Optional<PositionHash> targetHash) {
         Set<String> values = new LinkedHashSet<>(parameter.choices());
         if (parameter.choices().isEmpty() && !parameter.isNumber()) {
             values.add("");
-            aim.ifPresent(hash -> {
+            targetHash.ifPresent(hash -> {
                 values.add(hash.prefix());
                 if (hash.tag() != null) {
                     values.add(hash.tag().toString());
@@ -147,17 +150,18 @@ final class ParameterChanges {
     }
 
     private static Optional<PositionHash> keyHash(Topology topology) {
-        PlacementRule form = topology.rule().resolve(topology);
-        return form instanceof RingRule ring
+        PlacementRule resolved = topology.rule().resolve(topology);
+        return resolved instanceof RingRule ring
                 ? Optional.of(ring.keyHash())
-                : form instanceof TableRule table ? Optional.of(table.keyHash()) : Optional.empty();
+                : resolved instanceof TableRule table ? Optional.of(table.keyHash()) : Optional.empty();
     }
 
     private static String value(DialectRule rule, Dialect.Parameter parameter) {
         return rule.chosen().getOrDefault(parameter.name(), parameter.standard());
     }
 
-    private static Topology with(Topology topology, DialectRule rule, Dialect.Parameter parameter, String value) {
+    private static Topology withParameter(
+            Topology topology, DialectRule rule, Dialect.Parameter parameter, String value) {
         Map<String, String> values = new HashMap<>(rule.chosen());
         values.put(parameter.name(), value);
         if (value.equals(parameter.standard())) {

@@ -17,42 +17,40 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/**
- * Changes of a part of the rule on the left, each towards what the rule on the right says. Not thread-safe.
- */
+/** Proposes single-setting changes that bring the left topology's rule closer to the right one's. Not thread-safe. */
 final class RuleChanges {
 
-    /** The part of a hash's name that describes how it reads bytes. */
-    private static final Pattern READING = Pattern.compile("_(unsigned|signed|utf16|code_point_low_bytes)");
+    /** The part of a hash function's name that indicates how it interprets input bytes. */
+    private static final Pattern INPUT_VARIANT = Pattern.compile("_(unsigned|signed|utf16|code_point_low_bytes)");
 
-    /** In the names of hashes that read a key as text. */
-    private static final Pattern TEXT = Pattern.compile("utf16|low_bytes");
+    /** Matches the names of hash functions that decode the key as text. */
+    private static final Pattern TEXT_VARIANT = Pattern.compile("utf16|low_bytes");
 
     private final Topology left;
     private final Topology right;
-    private final PossibleChanges candidates = new PossibleChanges();
+    private final CandidateChanges candidates = new CandidateChanges();
 
     private RuleChanges(Topology left, Topology right) {
         this.left = left;
         this.right = right;
     }
 
-    /** The changes; none where the two rules are not of one kind. */
+    /** Returns the candidate changes, or none if the rules are of different kinds. */
     static List<Change> of(Topology left, Topology right) {
-        RuleChanges parts = new RuleChanges(left, right);
+        RuleChanges changes = new RuleChanges(left, right);
         PlacementRule from = left.rule().resolve(left);
         PlacementRule to = right.rule().resolve(right);
         if (from instanceof RingRule a && to instanceof RingRule b) {
-            parts.ring(a, b);
+            changes.compareRings(a, b);
         } else if (from instanceof TableRule a && to instanceof TableRule b) {
-            parts.table(a, b);
+            changes.compareTables(a, b);
         } else if (from.type().equals(to.type())) {
-            parts.options(from, to);
+            changes.compareOptions(from, to);
         }
-        return parts.candidates.changes();
+        return changes.candidates.changes();
     }
 
-    private void ring(RingRule from, RingRule to) {
+    private void compareRings(RingRule from, RingRule to) {
         if (from.boundary() != to.boundary()) {
             candidates.add(
                     Aspect.BOUNDARY,
@@ -65,8 +63,8 @@ final class RuleChanges {
                     Aspect.TIE, from.tie().toString(), to.tie().toString(), topology(() -> from.withTie(to.tie())));
         }
         if (from.hasLabels() && to.hasLabels()) {
-            label(from, to);
-            counts(from, to);
+            compareLabels(from, to);
+            compareCounts(from, to);
         } else if (!from.pointRule().equals(to.pointRule())) {
             candidates.add(
                     Aspect.POINT_RULE,
@@ -75,16 +73,16 @@ final class RuleChanges {
                     topology(() -> from.withPointRule(to.pointRule())));
         }
         keys(from, to);
-        hashes(from, to);
+        compareHashes(from, to);
     }
 
-    private void label(RingRule from, RingRule to) {
+    private void compareLabels(RingRule from, RingRule to) {
         if (from.label().equals(to.label())) {
             return;
         }
         for (NodeMatch.Pair pair : NodeMatch.with(left).pairs(right)) {
-            Optional<String> before = label(left, from, pair.matched());
-            Optional<String> after = label(right, to, pair.other());
+            Optional<String> before = firstLabel(left, from, pair.matched());
+            Optional<String> after = firstLabel(right, to, pair.other());
             if (before.isPresent() && after.isPresent() && !before.equals(after)) {
                 candidates.add(
                         Aspect.SPELLING,
@@ -96,35 +94,36 @@ final class RuleChanges {
         }
     }
 
-    /** What is hashed of a node: a label where there are labels, else its id. */
-    static String sample(Topology topology, Node node) {
-        PlacementRule form = topology.rule().resolve(topology);
-        Optional<String> label =
-                form instanceof RingRule ring && ring.hasLabels() ? label(topology, ring, node) : Optional.empty();
+    /** Describes what is hashed for a node: a sample label if the rule uses labels, otherwise its id. */
+    static String describeHashInput(Topology topology, Node node) {
+        PlacementRule resolved = topology.rule().resolve(topology);
+        Optional<String> label = resolved instanceof RingRule ring && ring.hasLabels()
+                ? firstLabel(topology, ring, node)
+                : Optional.empty();
         return label.map(text -> "labels such as " + text).orElse("the server " + node.id());
     }
 
-    private static Optional<String> label(Topology topology, RingRule ring, Node node) {
+    private static Optional<String> firstLabel(Topology topology, RingRule ring, Node node) {
         try {
             return Optional.of(new String(ring.label().speller(topology).text(node), StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // the node lacks what the label asks for
+            return Optional.empty(); // the node lacks an attribute that the label requires
         }
     }
 
-    private void counts(RingRule from, RingRule to) {
+    private void compareCounts(RingRule from, RingRule to) {
         if (!from.count().equals(to.count())) {
-            boolean even = left.nodes().stream()
+            boolean equalWeights = left.nodes().stream()
                             .filter(Node::isActive)
                             .map(Node::weight)
                             .distinct()
                             .count()
                     <= 1;
-            boolean ignored = !even && (from.count() == WeightCount.FIXED || to.count() == WeightCount.FIXED);
+            boolean ignored = !equalWeights && (from.count() == WeightCount.FIXED || to.count() == WeightCount.FIXED);
             candidates.add(
                     ignored ? Aspect.WEIGHTS : Aspect.ROUNDING,
-                    ignored ? weights(from) : number(left, from),
-                    ignored ? weights(to) : number(right, to),
+                    ignored ? describeWeights(from) : describePointCount(left, from),
+                    ignored ? describeWeights(to) : describePointCount(right, to),
                     topology(() -> from.withCount(to.count())));
         }
         int size = from.pointHash().cut().bytes();
@@ -152,12 +151,12 @@ final class RuleChanges {
         }
     }
 
-    private static String weights(RingRule ring) {
+    private static String describeWeights(RingRule ring) {
         return ring.count() == WeightCount.FIXED ? "ignored" : "by weight (" + ring.count() + ")";
     }
 
-    /** How many points the first node has that takes keys. */
-    private static String number(Topology topology, RingRule ring) {
+    /** Describes the point count of the first active node. */
+    private static String describePointCount(Topology topology, RingRule ring) {
         return topology.nodes().stream()
                 .filter(Node::isActive)
                 .findFirst()
@@ -176,42 +175,42 @@ final class RuleChanges {
                     after.isSigned() ? "signed numbers" : "unsigned numbers",
                     topology(() -> from.withKeyHash(before.withSigned(after.isSigned()))));
         }
-        keyParts(before, after, from::withKeyHash);
+        compareKeyHashes(before, after, from::withKeyHash);
     }
 
-    private interface Maker {
+    private interface RuleFactory {
         PlacementRule of(PositionHash keys);
     }
 
-    /** Tag, prefix and function of keys. */
-    private void keyParts(PositionHash before, PositionHash after, Maker maker) {
+    /** Proposes changes to the hash tag, tag prefixes, key prefix and hash function. */
+    private void compareKeyHashes(PositionHash before, PositionHash after, RuleFactory factory) {
         if (!Objects.equals(before.tag(), after.tag())) {
             candidates.add(
                     Aspect.TAG,
                     before.tag() == null ? "whole keys" : "the part in " + before.tag(),
                     after.tag() == null ? "whole keys" : "the part in " + after.tag(),
-                    topology(() -> maker.of(before.withTag(after.tag()))));
+                    topology(() -> factory.of(before.withTag(after.tag()))));
         }
         if (!before.tagPrefixes().equals(after.tagPrefixes())) {
             candidates.add(
                     Aspect.TAG,
                     "tag prefixes " + before.tagPrefixes(),
                     "tag prefixes " + after.tagPrefixes(),
-                    topology(() -> maker.of(before.withTagPrefixes(after.tagPrefixes()))));
+                    topology(() -> factory.of(before.withTagPrefixes(after.tagPrefixes()))));
         }
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
                     Aspect.PREFIX,
                     ChangeText.orNone(before.prefix()),
                     ChangeText.orNone(after.prefix()),
-                    topology(() -> maker.of(before.withPrefix(after.prefix()))));
+                    topology(() -> factory.of(before.withPrefix(after.prefix()))));
         }
         if (before.function() != after.function() || !before.cut().equals(after.cut())) {
             candidates.add(
                     aspect(before, after, Aspect.KEY_HASH),
                     "keys by " + ChangeText.hash(before),
                     "keys by " + ChangeText.hash(after),
-                    topology(() -> maker.of(PositionHash.of(after.function(), after.cut(), before.space())
+                    topology(() -> factory.of(PositionHash.of(after.function(), after.cut(), before.space())
                             .withTag(before.tag())
                             .withTagPrefixes(before.tagPrefixes())
                             .withPrefix(before.prefix())
@@ -219,27 +218,28 @@ final class RuleChanges {
         }
     }
 
-    private void hashes(RingRule from, RingRule to) {
+    private void compareHashes(RingRule from, RingRule to) {
         PositionHash before = from.pointHash();
         PositionHash after = to.pointHash();
-        boolean other = from.hasLabels()
+        boolean pointHashDiffers = from.hasLabels()
                 && to.hasLabels()
                 && (before.function() != after.function() || !before.cut().equals(after.cut()));
         PositionHash keys = from.keyHash();
-        if (other) {
+        if (pointHashDiffers) {
             candidates.add(
                     aspect(before, after, Aspect.POINT_HASH),
                     "points by " + ChangeText.hash(before),
                     "points by " + ChangeText.hash(after),
-                    topology(() -> hashed(from, to)));
+                    topology(() -> withPointHashOf(from, to)));
         }
         PositionHash keysAfter = to.keyHash();
-        if (other && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
+        if (pointHashDiffers
+                && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
             candidates.add(
                     aspect(before, after, Aspect.HASH),
                     ChangeText.hash(before) + keys(before, keys),
                     ChangeText.hash(after) + keys(after, keysAfter),
-                    topology(() -> hashed(from, to)
+                    topology(() -> withPointHashOf(from, to)
                             .withSpace(keysAfter.space())
                             .withKeyHash(keysAfter
                                     .withTag(keys.tag())
@@ -263,19 +263,19 @@ final class RuleChanges {
     }
 
     /**
-     * The left ring with the hash of points on the right, and as many points of a digest where it has not enough for
-     * more.
+     * Returns {@code from} with the point hash of {@code to}. If that digest is too short for the points per label, the
+     * point counts are taken from {@code to} as well.
      */
-    private static RingRule hashed(RingRule from, RingRule to) {
+    private static RingRule withPointHashOf(RingRule from, RingRule to) {
         PositionHash hash = to.pointHash();
-        int room = (hash.function().digestBytes() - hash.cut().offset())
+        int maxPerLabel = (hash.function().digestBytes() - hash.cut().offset())
                 / hash.cut().bytes();
-        return from.pointsPerLabel() <= room
+        return from.pointsPerLabel() <= maxPerLabel
                 ? from.withPointHash(hash)
                 : from.withPointRule(to.pointRule()).withLabel(from.label()).withCount(from.count());
     }
 
-    private void table(TableRule from, TableRule to) {
+    private void compareTables(TableRule from, TableRule to) {
         if (from.fill() instanceof ListFill a && to.fill() instanceof ListFill b) {
             if (a.order() != b.order()) {
                 candidates.add(
@@ -287,8 +287,8 @@ final class RuleChanges {
             if (a.repeats() != b.repeats()) {
                 candidates.add(
                         Aspect.WEIGHTS,
-                        weights(a),
-                        weights(b),
+                        describeWeights(a),
+                        describeWeights(b),
                         topology(() -> new TableRule(from.keyHash(), new ListFill(a.order(), b.repeats()))));
             }
         } else if (!from.fill().equals(to.fill())) {
@@ -299,7 +299,7 @@ final class RuleChanges {
                     topology(() -> new TableRule(from.keyHash(), to.fill())));
         }
         if (from.keyHash().space().equals(to.keyHash().space())) {
-            keyParts(from.keyHash(), to.keyHash(), keys -> new TableRule(keys, from.fill()));
+            compareKeyHashes(from.keyHash(), to.keyHash(), keys -> new TableRule(keys, from.fill()));
         } else {
             candidates.add(
                     Aspect.KEY_HASH,
@@ -309,12 +309,12 @@ final class RuleChanges {
         }
     }
 
-    private static String weights(ListFill list) {
-        return list.repeats() == ListFill.Repeats.ONCE ? "ignored" : "each server as often as it weighs";
+    private static String describeWeights(ListFill list) {
+        return list.repeats() == ListFill.Repeats.ONCE ? "ignored" : "each server repeated by its weight";
     }
 
-    /** Rules without parts: all of the other's options. */
-    private void options(PlacementRule from, PlacementRule to) {
+    /** For rules other than rings and tables, proposes adopting all of the other rule's options. */
+    private void compareOptions(PlacementRule from, PlacementRule to) {
         List<String> before = new ArrayList<>(from.canonical());
         List<String> after = new ArrayList<>(to.canonical());
         before.removeAll(to.canonical());
@@ -332,18 +332,22 @@ final class RuleChanges {
         return () -> Topology.of(rule.get(), left.nodes());
     }
 
-    /** In what two variants of one hash differ; {@code otherwise} for unrelated hashes. */
-    private static Aspect aspect(PositionHash from, PositionHash to, Aspect otherwise) {
+    /**
+     * Classifies the difference between two variants of one hash function, or returns {@code fallback} if they are
+     * unrelated.
+     */
+    private static Aspect aspect(PositionHash from, PositionHash to, Aspect fallback) {
         String before = from.function().toString();
         String after = to.function().toString();
         if (before.equals(after)) {
             return Aspect.DIGEST_BYTES;
         }
-        if (!READING.matcher(before)
+        if (!INPUT_VARIANT
+                .matcher(before)
                 .replaceAll("")
-                .equals(READING.matcher(after).replaceAll(""))) {
-            return otherwise;
+                .equals(INPUT_VARIANT.matcher(after).replaceAll(""))) {
+            return fallback;
         }
-        return TEXT.matcher(before + after).find() ? Aspect.KEY_ENCODING : Aspect.SIGN;
+        return TEXT_VARIANT.matcher(before + after).find() ? Aspect.KEY_ENCODING : Aspect.SIGN;
     }
 }

@@ -13,18 +13,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Keys to count or to try where the user gives none, all of one form. Immutable, but for the bytes, which nobody
- * changes.
+ * A set of generated sample keys with a common pattern, used if the user supplies none. Immutable, provided that the
+ * byte arrays are not modified.
  *
- * @param first the first as text
- * @param last the last as text
- * @param keys all of them
+ * @param first the first key, as text
+ * @param last the last key, as text
+ * @param keys all keys
  */
 public record TrialKeys(String first, String last, List<byte[]> keys) {
 
-    private static final int PLAIN = 20_000;
+    private static final int PLAIN_KEY_COUNT = 20_000;
 
-    private static final int OTHERS = 2_000;
+    private static final int SPECIAL_KEY_COUNT = 2_000;
 
     private static TrialKeys of(int count, IntFunction<String> text) {
         return new TrialKeys(
@@ -35,22 +35,23 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                         .toList());
     }
 
-    /** {@code user:0} to {@code user:19999}. */
+    /** Returns the keys {@code user:0} to {@code user:19999}. */
     public static TrialKeys plain() {
-        return of(PLAIN, i -> "user:" + i);
+        return of(PLAIN_KEY_COUNT, i -> "user:" + i);
     }
 
     /**
-     * Keys by which two hashes of keys may differ though plain ones do not: keys that are not ASCII, and keys with the hash tag or a tag prefix of one of the two. None where the hashes are equal.
+     * Returns keys that expose differences that {@link #plain} keys can miss: non-ASCII keys, and keys with either
+     * side's hash tag or tag prefixes. Empty if the key hashes are equal.
      */
     public static List<TrialKeys> telling(Placement left, Placement right) {
         PositionHash a = left.keyHash();
         PositionHash b = right.keyHash();
-        List<TrialKeys> all = new ArrayList<>();
+        List<TrialKeys> samples = new ArrayList<>();
         if (a.equals(b)) {
-            return all;
+            return samples;
         }
-        all.add(of(OTHERS, i -> "üser:" + i));
+        samples.add(of(SPECIAL_KEY_COUNT, i -> "üser:" + i));
         Set<HashTag> tags = new LinkedHashSet<>();
         for (PositionHash hash : List.of(a, b)) {
             if (hash.tag() != null) {
@@ -59,11 +60,11 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
         }
         Stream.concat(a.tagPrefixes().stream(), b.tagPrefixes().stream())
                 .distinct()
-                .forEach(prefix -> all.add(of(OTHERS, i -> prefix + i)));
+                .forEach(prefix -> samples.add(of(SPECIAL_KEY_COUNT, i -> prefix + i)));
         for (HashTag tag : tags) {
-            all.add(of(OTHERS, i -> tag.open() + "user:" + i + tag.close() + ":a"));
-            all.add(of(OTHERS, i -> "" + tag.open() + tag.close() + "user:" + i + tag.close()));
+            samples.add(of(SPECIAL_KEY_COUNT, i -> tag.open() + "user:" + i + tag.close() + ":a"));
+            samples.add(of(SPECIAL_KEY_COUNT, i -> "" + tag.open() + tag.close() + "user:" + i + tag.close()));
         }
-        return all;
+        return samples;
     }
 }

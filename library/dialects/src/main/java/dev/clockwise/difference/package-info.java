@@ -1,11 +1,11 @@
 /**
- * Whether two systems that should agree on owners do so, and why not. This is behind {@code clockwise diff}.
+ * Checks whether two systems place keys identically, and explains why if they do not. This implements
+ * {@code clockwise diff}.
  *
- * <p>{@code NodeMatch} finds the same server under two names. {@link dev.clockwise.difference.Difference} measures the
- * disagreement over all positions, and {@code KeyDifference} counts it over keys. {@link
- * dev.clockwise.difference.Diagnosis} finds the cause: it tries each {@code Change} that {@code NodeChanges}, {@code
- * ParameterChanges} and {@code RuleChanges} offer. To learn what a planned change moves, use {@link
- * dev.clockwise.Movement}.
+ * <p>{@code NodeMatch} pairs nodes that represent the same server. {@link dev.clockwise.difference.Difference} computes
+ * the exact disagreement, and {@code KeyDifference} counts it over keys. {@link dev.clockwise.difference.Diagnosis}
+ * finds the cause by trying each {@code Change} proposed by {@code NodeChanges}, {@code ParameterChanges} and
+ * {@code RuleChanges}. To see which keys a planned change moves, use {@link dev.clockwise.Movement}.
  */
 @NullMarked
 package dev.clockwise.difference;

@@ -50,7 +50,7 @@ class AdoptedTablesTest {
         "kafka, 16386, 1 1 1",
         "mcrouter-crc32, 16384, 1 1 1 1"
     })
-    void aTableIsDividedWithAProof(String dialect, int slots, String weights) {
+    void adoptedTableHasVerifiedSameOwners(String dialect, int slots, String weights) {
         Topology table = listed(dialect, weights.split(" ", -1));
         Topology adopted = Adoption.of(table);
         assertThat(((SlotTableRule) adopted.rule()).slots()).isEqualTo(slots);
@@ -59,7 +59,7 @@ class AdoptedTablesTest {
     }
 
     @Test
-    void aSlotThatWasMovedIsNoProof() {
+    void verificationDetectsMovedSlot() {
         Topology table = listed("twemproxy-modula", "3", "4");
         Topology adopted = Adoption.of(table);
         Node giver = adopted.nodes().get(0);
@@ -73,7 +73,7 @@ class AdoptedTablesTest {
     }
 
     @Test
-    void otherHashesOrSizesAreNotProved() {
+    void differentHashesOrSizesAreNotComparable() {
         Placement table = Placement.of(listed("twemproxy-modula", "3", "4"));
         Placement ofAnotherHash =
                 Placement.of(Adoption.of(listed("twemproxy-modula", Map.of("hash", "md5"), "3", "4")));
@@ -87,7 +87,7 @@ class AdoptedTablesTest {
 
     /** A space that is cut already, and no multiple of the number of servers. */
     @Test
-    void whatCannotBeDividedIsRefused() {
+    void rejectsTableThatCannotBecomeSlots() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Adoption.of(listed("mcrouter-crc32", "1", "1", "1")))
                 .withMessageContaining("cannot be divided into 16386 slots")
@@ -106,7 +106,7 @@ class AdoptedTablesTest {
     }
 
     @Test
-    void bucketsOfGuavaBecomeThoseOfJump() {
+    void guavaDialectIsAdoptedAsJump() {
         List<Node> nodes = new ArrayList<>();
         for (int bucket = 0; bucket < 12; bucket++) {
             // The order of ids is another than that of buckets.

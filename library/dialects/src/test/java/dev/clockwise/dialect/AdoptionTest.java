@@ -41,14 +41,14 @@ class AdoptionTest {
     }
 
     @Test
-    void mostCanBeAdopted() {
+    void mostDialectsCanBeAdopted() {
         assertThat(cases().count()).isGreaterThan(100);
     }
 
     @ParameterizedTest
     @MethodSource("cases")
     @Tag("long")
-    void leavingMovesNothingAndAJoinMovesOnlyToTheJoiner(Recorded recorded) {
+    void adoptionMovesNoKeysAndLaterJoinIsMinimal(Recorded recorded) {
         Topology topology = recorded.topology();
         Topology adopted = Adoption.of(topology);
         KeyDifference difference = new KeyDifference(Placement.of(topology), Placement.of(adopted)::owner);
@@ -92,7 +92,7 @@ class AdoptionTest {
 
     /** The usual cap is left out of documents; the largest is for rings that need it. */
     @Test
-    void theCapIsTheUsualOneWhereItHasRoom() {
+    void keepsDefaultPointLimitIfSufficient() {
         DialectRule rule = Dialects.named("twemproxy-ketama").orElseThrow().rule();
         Topology small = Topology.of(rule, Node.of("10.0.0.1:11211"), Node.of("10.0.0.2:11211"));
         assertThat(((RingRule) Adoption.of(small).rule()).maxPoints()).isEqualTo(RingRule.DEFAULT_MAX_POINTS);
@@ -102,12 +102,12 @@ class AdoptionTest {
     }
 
     @Test
-    void oddsCannotBeAdopted() {
+    void rejectsAdoptingRendezvous() {
         Topology rendezvous =
                 Topology.of(dev.clockwise.placement.RendezvousRule.NATIVE, List.of(Node.of("a"), Node.of("b")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Adoption.of(rendezvous))
-                .withMessageContaining("rendezvous has neither points nor slots")
+                .withMessageContaining("rendezvous placement has no points or slots")
                 .withMessageEndingWith("nothing was adopted");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Adoption.of(Topology.of(Node.of("a").withWeight(0))))

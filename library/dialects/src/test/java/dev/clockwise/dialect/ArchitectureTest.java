@@ -36,7 +36,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void itKnowsNoThreadsClocksOrChance() {
+    void moduleUsesNoThreadsClocksOrRandomness() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

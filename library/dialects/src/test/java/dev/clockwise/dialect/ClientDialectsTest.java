@@ -37,7 +37,7 @@ class ClientDialectsTest {
 
     /** cluster-key-slot 1.1.2 on Node.js 20 gave the slots; four of its keys have an empty pair before a part. */
     @Test
-    void slotsAreThoseThatThePackageGave() throws IOException {
+    void slotsMatchNpmPackage() throws IOException {
         DialectRule rule = Dialects.named("npm-cluster-key-slot").orElseThrow().rule();
         PositionHash hash = ((SlotTableRule) rule.resolve(Topology.of(rule, List.of()))).keyHash();
         List<String> slots = lines("npm-cluster-key-slot.txt.gz");
@@ -55,7 +55,7 @@ class ClientDialectsTest {
 
     /** A hash of 15 bits has no bits 16 to 30. */
     @Test
-    void theFirstServerHasAllWhereTheHashIsTooShort() {
+    void firstServerOwnsAllKeysIfHashIsTooShort() {
         DialectRule rule =
                 Dialects.named("xmemcached-php-memcache").orElseThrow().rule(Map.of("hash", "CRC32_HASH"));
         Placement placement = Placement.of(Topology.of(

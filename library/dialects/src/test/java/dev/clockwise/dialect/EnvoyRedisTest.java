@@ -30,7 +30,7 @@ class EnvoyRedisTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev"})
-    void aKeyGoesWhereItsMurmurHashDoes(String policy) {
+    void redisKeysArePlacedByMurmurHash(String policy) {
         Placement http = place("envoy-" + policy, Map.of());
         Placement redis = place("envoy-redis-" + policy, Map.of());
         Placement tagged = place("envoy-redis-" + policy, Map.of("hashTagging", "yes"));

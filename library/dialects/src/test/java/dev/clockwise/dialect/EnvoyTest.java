@@ -70,7 +70,7 @@ class EnvoyTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void ownersAreAsStated(String name) {
+    void ownersMatchEnvoyTestCases(String name) {
         Placement placement = placement(name);
         List<String[]> points = facts(name, "ring");
         for (int i = 0; i < points.size(); i++) {
@@ -95,7 +95,7 @@ class EnvoyTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void sharesAreAsCounted(String name) {
+    void sharesMatchEnvoyTestCases(String name) {
         List<String[]> stated = facts(name, "histogram");
         long lookups =
                 stated.stream().mapToLong(fact -> Long.parseLong(fact[2])).sum();
@@ -110,7 +110,7 @@ class EnvoyTest {
     }
 
     @Test
-    void noFactIsLeftOut() {
+    void allRecordedCasesAreChecked() {
         assertThat(FACTS).hasSizeGreaterThan(150).allMatch(fact -> CASES.containsKey(fact[0]));
     }
 
@@ -119,7 +119,7 @@ class EnvoyTest {
         List<Node> hosts = hosts(90, 1, 2);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ring(10, 9, hosts))
-                .withMessageContaining("must be at most the greatest");
+                .withMessageContaining("must not exceed the maximum");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ring(1, 8_388_609, hosts))
                 .withMessageContaining("maximumRingSize must be at most");
@@ -135,7 +135,7 @@ class EnvoyTest {
         two.replaceAll(node -> node.withAttribute("locality", "one"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(maglev(7, two)))
-                .withMessageContaining("must be that of its locality");
+                .withMessageContaining("must be the same throughout its locality");
     }
 
     private static List<String[]> facts(String name, String kind) {

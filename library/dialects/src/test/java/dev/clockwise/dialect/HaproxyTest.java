@@ -55,7 +55,7 @@ class HaproxyTest {
     }
 
     @Test
-    void whatPointsAreMadeFromMustBeThere() {
+    void rejectsNodeWithoutHashKeyAttribute() {
         refuses(CONSISTENT, Node.of("a"), "must have order or serverId");
         refuses(CONSISTENT, listed("a", 0).withAttribute("serverId", "0"), "must be an integer from 1");
         refuses(rule("haproxy-consistent", "hashKey", "guid"), listed("a", 0), "must have guid");
@@ -70,16 +70,16 @@ class HaproxyTest {
         Node same = listed("a", 0).withAttribute("serverId", "7");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> placement(CONSISTENT, same, listed("b", 1).withAttribute("serverId", "7")))
-                .withMessageContaining("which another has");
+                .withMessageContaining("which another node has");
     }
 
     @Test
-    void avalancheAfterNoneWasNotProved() {
+    void rejectsUnverifiedAvalancheWithFunctionNone() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Dialects.named("haproxy-map")
                         .orElseThrow()
                         .rule(Map.of("function", "xxh32", "avalanche", "yes")))
-                .withMessageContaining("leave one out");
+                .withMessageContaining("omit one");
     }
 
     private static void refuses(DialectRule rule, Node node, String message) {

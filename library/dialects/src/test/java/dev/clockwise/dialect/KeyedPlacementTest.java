@@ -72,7 +72,7 @@ class KeyedPlacementTest {
     }
 
     @Test
-    void oneNodeOwnsAllAndNoneNothing() {
+    void handlesSingleNodeAndEmptyTopology() {
         assertThat(place(Node.of("a:1")).owner("k").id()).isEqualTo("a:1");
         assertThat(place(Node.of("a:1")).owners("k", 3)).hasSize(1);
         assertThat(place(Node.of("a:1").withWeight("0")).owner("k")).isSameAs(Node.NONE);
@@ -80,10 +80,10 @@ class KeyedPlacementTest {
     }
 
     @Test
-    void aPositionHasNoOwner() {
+    void positionLookupIsUnsupported() {
         Placement placement = four();
         assertThat(placement.hasPositions()).isFalse();
-        String words = "the whole key decides, and a position has no owner: ask with the key";
+        String words = "hashes the whole key for each node and does not support positions: look up the key instead";
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownerAt(1))
                 .withMessageEndingWith(words);

@@ -83,7 +83,7 @@ class McrouterTest {
     @ParameterizedTest
     @MethodSource("facts")
     @Tag("long")
-    void numbersAreAsStated(Fact fact) {
+    void serverIndexesMatchMcrouterTestCases(Fact fact) {
         ToLongFunction<byte[]> number = rule(fact);
         String found = switch (fact.asked) {
             case "one" -> Long.toString(number.applyAsLong(key(fact.keys)));
@@ -111,7 +111,7 @@ class McrouterTest {
             case "furc_hash", "Ch3" ->
                 small
                         ? owners("mcrouter-ch3", fact)
-                        : key -> Ch3.number(
+                        : key -> Ch3.bucket(
                                 DialectHashes.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), fact.servers);
             case "Crc32" ->
                 small

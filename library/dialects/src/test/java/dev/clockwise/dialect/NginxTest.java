@@ -34,7 +34,7 @@ class NginxTest {
         "unix:/tmp/socket:7, /tmp/socket:7|",
         "UNIX:/tmp/s, /tmp/s|"
     })
-    void theFirstPointIsThatOfHostAndPort(String server, String parts) {
+    void firstPointIsHashOfHostAndPort(String server, String parts) {
         CRC32 crc = new CRC32();
         crc.update((parts.replace('|', '\0') + "\0\0\0\0").getBytes(StandardCharsets.UTF_8));
         Node node = Node.of("a").withAttribute("server", server);
@@ -74,11 +74,12 @@ class NginxTest {
     }
 
     @Test
-    void downMustBeTheWeightOfAServerThatWeighsNothing() {
+    void downAttributeRequiresWeightZeroAndPositiveValue() {
         Stream.of(down("b", 1, "x"), down("b", 1, "0"), down("b", 1, "2").withWeight(1))
                 .forEach(node -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> placement(HASH, listed("a", 0), node))
-                        .withMessageContaining("must weigh 0, and its attribute down be the weight"));
+                        .withMessageContaining(
+                                "must have weight 0, and its attribute down must be its original weight"));
     }
 
     private static Placement placement(DialectRule rule, Node... nodes) {

@@ -34,7 +34,7 @@ class RecordedOwnersTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void noKeyDiffers(Recorded recorded) {
+    void ownersMatchRecordingOfRealProgram(Recorded recorded) {
         assertThat(recorded.owners().stream()
                         .filter(owner -> !owner.equals("-"))
                         .count())

@@ -56,7 +56,7 @@ class StoresTest {
     }
 
     @Test
-    void tokensOfCassandraAreSignedOrNot() {
+    void cassandraTokenSignednessDependsOnPartitioner() {
         PositionHash murmur3 = tokens("cassandra-murmur3");
         assertThat(murmur3.position(BigInteger.valueOf(Long.MIN_VALUE))).isEqualTo(Position.of(0));
         assertThat(murmur3.position(BigInteger.valueOf(Long.MAX_VALUE))).isEqualTo(Position.of(-1));
@@ -64,17 +64,17 @@ class StoresTest {
         assertThat(murmur3.position(new byte[0], 0, 0)).isEqualTo(Position.of(0));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> murmur3.position(BigInteger.ONE.shiftLeft(63)))
-                .withMessage("a number of this hash must be from -9223372036854775808 to 9223372036854775807"
-                        + " (was 9223372036854775808)");
+                .withMessage(
+                        "a hash value must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808)");
         PositionHash random = tokens("cassandra-random");
         assertThat(random.position(BigInteger.TEN)).isEqualTo(Position.of(10));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> random.position(BigInteger.valueOf(-1)))
-                .withMessageStartingWith("a number of this hash must be from 0 to 1701411834604692317316873");
+                .withMessageStartingWith("a hash value must be from 0 to 1701411834604692317316873");
     }
 
     @Test
-    void hashesInSignedOrderAreToldApart() {
+    void signedAndUnsignedHashesDiffer() {
         PositionHash murmur3 = tokens("cassandra-murmur3");
         assertThat(murmur3).hasToString("murmur3_64_cassandra[0:8:big] mod 2^64 signed");
         assertThat(murmur3.withSigned(false)).hasToString("murmur3_64_cassandra[0:8:big] mod 2^64");
@@ -95,11 +95,11 @@ class StoresTest {
                 });
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("redis-cluster-create", Map.of(), listed(0, 16_385))))
-                .withMessageStartingWith("a Redis Cluster has at most 16384 masters, one a slot (was 16385)");
+                .withMessageStartingWith("a Redis Cluster may have at most 16384 masters, one per slot (was 16385)");
     }
 
     @Test
-    void bucketsAreThoseOfGuava() {
+    void bucketsMatchGuava() {
         Property.check("buckets are those of Guava", 40, random -> {
             int buckets = 1 + random.nextInt(300);
             Placement placement = Placement.of(topology("guava", Map.of(), listed(0, buckets)));
@@ -112,7 +112,7 @@ class StoresTest {
     }
 
     @Test
-    void aListOfGuavaGoesOnAlongTheBuckets() {
+    void guavaPreferenceListFollowsBucketOrder() {
         Placement placement = Placement.of(topology("guava", Map.of(), listed(0, 3)));
         List<Node> owners = placement.owners("a", 3);
         int first = Integer.parseInt(owners.get(0).id().substring(1));
@@ -136,7 +136,7 @@ class StoresTest {
 
     /** "Aa" and "BB" have one hash code, so all their draws are equal. */
     @Test
-    void equalDrawsOfIgniteGoByUuid() {
+    void igniteBreaksTiesByUuid() {
         Node first = Node.of("Aa");
         Node second = Node.of("BB");
         assertThat(Placement.of(topology("ignite", Map.of(), first, second)).owner("key"))
@@ -158,7 +158,7 @@ class StoresTest {
     }
 
     @Test
-    void slotsThatNodesNameArePlannedByTheFormOfTheDialect() {
+    void slotDialectUsesPlannerOfResolvedRule() {
         Topology none = topology("hazelcast", Map.of("partitions", "10"));
         Topology wanted = topology("hazelcast", Map.of("partitions", "10"), Node.of("a"), Node.of("b"))
                 .withEpoch(7);
@@ -169,7 +169,8 @@ class StoresTest {
         assertThat(planned.nodes()).extracting(node -> node.points().size()).containsExactly(5, 5);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> planner.plan(Topology.of(), wanted))
-                .withMessageStartingWith("the topology before must be placed by hazelcast [partitions=10, key-hash=");
+                .withMessageStartingWith(
+                        "the topology \"before\" must use the rule hazelcast [partitions=10, key-hash=");
         for (String unplanned : List.of("ignite", "infinispan", "cassandra-murmur3", "kafka")) {
             assertThat(Planner.of(topology(unplanned, Map.of()).rule())).isEmpty();
         }
@@ -201,11 +202,11 @@ class StoresTest {
                 .contains("segment");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", four, low)))
-                .withMessage("segment 2 must belong to a node (none of the 1 that are listed names it): give it to one;"
+                .withMessage("segment 2 must belong to a node (none of the 1 nodes lists it): assign it to one;"
                         + " nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", four, low, high, withSlots("c", 3, 3))))
-                .withMessageStartingWith("segment 3 must belong to one node (was named by \"c\" and one before)");
+                .withMessageStartingWith("segment 3 must belong to one node (was listed by \"c\" and an earlier node)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", four, low, withSlots("b", 2, 4))))
                 .withMessageStartingWith("segments of node \"b\" must be below 4 (was 4)");

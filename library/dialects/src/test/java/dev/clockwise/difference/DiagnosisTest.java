@@ -96,7 +96,7 @@ class DiagnosisTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STRICTLY_AFTER", "AT_OR_BEFORE", "NEAREST", "AT_OR_AFTER_OR_LAST"})
-    void theBoundary(Boundary boundary) {
+    void detectsDifferentBoundary(Boundary boundary) {
         assertCause(
                 ketama(),
                 ketama().withBoundary(boundary),
@@ -106,7 +106,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void aBoundaryThatFewPositionsTell() {
+    void detectsBoundaryAffectingFewPositions() {
         Topology spy = dialect("spymemcached-ketama");
         Topology python = dialect("uhashring", Map.of("hashFn", "ketama"), TWELVE);
         Difference difference = Difference.between(Placement.of(spy), Placement.of(python));
@@ -117,7 +117,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void digestBytesAndPointCount() {
+    void detectsDigestBytesAndPointCount() {
         assertCause(
                 ketama(),
                 ketama().withPointsPerLabel(3).withPoints(120),
@@ -134,7 +134,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theSpellingOfLabels() {
+    void detectsDifferentLabelFormat() {
         assertCause(
                 ketama(),
                 ketama().withLabel("{server:short}-{i}"),
@@ -144,7 +144,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theSpellingOfIds() {
+    void detectsDifferentIdFormat() {
         Topology left = Topology.of(ketama(), TWELVE);
         List<Node> bare =
                 each(node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
@@ -155,7 +155,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void floatRounding() {
+    void detectsFloatRounding() {
         List<Node> servers = servers(25);
         Change change = cause(
                 Topology.of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers),
@@ -166,7 +166,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theTie() {
+    void detectsDifferentTieRule() {
         RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(2), Space.bits(16)))
                 .withLabel("{id}-{i}")
                 .withPoints(160);
@@ -177,7 +177,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void hashesOfKeysAndOfPoints() {
+    void detectsDifferentKeyAndPointHashes() {
         assertCause(
                 ketama(),
                 ketama().withKeyHash(PositionHash.of(HashFunction.CRC32, Space.bits(32))),
@@ -201,7 +201,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void signednessAndKeyEncoding() {
+    void detectsSignednessAndKeyEncoding() {
         RingRule unsigned = ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32, Space.bits(32)));
         assertCause(
                 unsigned,
@@ -225,7 +225,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void tagAndPrefixOfKeys() {
+    void detectsHashTagAndKeyPrefix() {
         assertCause(ketama(), ketama().withTag(HashTag.BRACES), Aspect.TAG, "whole keys", "the part in {}");
         assertCause(
                 ketama().withTag(HashTag.BRACES),
@@ -238,7 +238,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theOrderOfTheList() {
+    void detectsDifferentListOrder() {
         List<Node> reversed = each(node -> node.withAttribute(
                 "order",
                 Integer.toString(11 - Integer.parseInt(node.attributes().get("order")))));
@@ -253,7 +253,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void nodesOnOneSideOnly() {
+    void detectsNodesOnOneSideOnly() {
         for (String name : List.of("twemproxy-ketama", "libmemcached-modula", "haproxy-map")) {
             List<Node> eleven = new ArrayList<>(TWELVE);
             eleven.remove(4);
@@ -271,7 +271,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void aServerThatIsMissingFromAListThatWasNumberedAnew() {
+    void detectsMissingServerInRenumberedList() {
         List<Node> eleven = IntStream.range(0, 11)
                 .mapToObj(i -> TWELVE.get(i < 4 ? i : i + 1).withAttribute("order", Integer.toString(i)))
                 .toList();
@@ -282,7 +282,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void weightsThatDifferAndThatAreIgnored() {
+    void detectsDifferentOrIgnoredWeights() {
         List<Node> heavy = each(node -> node.id().endsWith("1:11211") ? node.withWeight(3) : node);
         Change change = cause(dialect("twemproxy-ketama", Map.of(), heavy), dialect("twemproxy-ketama"));
         assertThat(change.aspect()).isEqualTo(Aspect.WEIGHTS);
@@ -299,7 +299,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void attributesThatDiffer() {
+    void detectsDifferentAttributes() {
         List<Node> named = each(node -> node.withAttribute("name", "n" + node.attribute("order")));
         assertAttribute(dialect("twemproxy-ketama"), dialect("twemproxy-ketama", Map.of(), named), "name");
         List<Node> numbered = each(node -> node.withAttribute("serverId", "7" + node.attribute("order")));
@@ -319,7 +319,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void anIdThatIsHashedInPlaceOfTheAddress() {
+    void detectsIdHashedInsteadOfAddress() {
         List<Node> ids = each(node -> Node.of("c" + node.attribute("order"))
                 .withAddress(node.id())
                 .withAttribute("order", node.attribute("order")));
@@ -345,7 +345,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void pointsThatNodesName() {
+    void detectsDifferentExplicitPoints() {
         RingRule rule = ketama().withGivenPoints();
         Topology left = Topology.of(rule, List.of(at("a", 10), at("b", 40)));
         Topology right = Topology.of(rule, List.of(at("a", 10), at("b", 50)));
@@ -360,7 +360,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void oneParameterOfOneDialect() {
+    void detectsDifferentDialectParameter() {
         assertParameter("twemproxy-ketama", "hash", "fnv1a_64", "md5");
         assertParameter("twemproxy-ketama", "hashTag", "none", "{}");
         assertParameter("twemproxy-modula", "hash", "fnv1a_64", "crc32a");
@@ -382,7 +382,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theSettingOfAnotherDialectThatMakesThemAlike() {
+    void suggestsParameterThatMatchesOtherDialect() {
         Topology spy = dialect("spymemcached-ketama");
         Topology libmemcached = dialect("libmemcached-ketama-weighted");
         Diagnosis diagnosis = Diagnosis.of(spy, libmemcached);
@@ -395,7 +395,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void optionsOfNativePlacements() {
+    void detectsDifferentNativeOptions() {
         assertThat(cause(Topology.of(RingRule.NATIVE, bare()), Topology.of(RingRule.ofPoints(100), bare()))
                         .aspect())
                 .isEqualTo(Aspect.POINTS);
@@ -409,7 +409,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void rulesOfDifferentKinds() {
+    void reportsDifferentAlgorithmFamilies() {
         PlacementRule rendezvous = new RendezvousRule(PositionHash.NATIVE);
         for (Topology right : List.of(dialect("pymemcache"), dialect("jedis3"), Topology.of(rendezvous, bare()))) {
             Diagnosis diagnosis = Diagnosis.of(dialect("libmemcached-modula"), right);
@@ -433,7 +433,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void alikeSidesNeedNoCause() {
+    void identicalTopologiesHaveNoCause() {
         Topology topology = dialect("twemproxy-ketama");
         Diagnosis diagnosis = Diagnosis.of(topology, topology);
         assertThat(diagnosis.causes()).isEmpty();
@@ -452,7 +452,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void recordedOwnersTellTheirDialect() {
+    void identifiesDialectFromRecordedOwners() {
         Topology even = dialect("twemproxy-ketama");
         assertRecorded(even, dialect("twemproxy-ketama", Map.of("hash", "md5"), TWELVE), "hash", "md5");
         assertRecorded(even, dialect("pymemcache"), "dialect", "pymemcache");

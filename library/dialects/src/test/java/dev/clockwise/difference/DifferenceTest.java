@@ -67,7 +67,7 @@ class DifferenceTest {
     }
 
     @Test
-    void twelveOfSixteenDigestBytes() {
+    void measuresEffectOfUsingTwelveDigestBytes() {
         Topology all = of(ketama(), EIGHT);
         Topology some = of(ketama().withPointsPerLabel(3).withPoints(120), EIGHT);
         assertThat(differing(all, some)).isBetween(0.2175, 0.2185);
@@ -81,7 +81,7 @@ class DifferenceTest {
     }
 
     @Test
-    void singlePrecision() {
+    void measuresEffectOfSinglePrecisionRounding() {
         List<Node> servers = servers(25, "10.0.0.%d:11211");
         Topology single = of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers);
         Topology twice = of(ketama().withCount(RoundedPointCount.SHARE_DOUBLE), servers);
@@ -94,7 +94,7 @@ class DifferenceTest {
     }
 
     @Test
-    void theSpellingOfAPort() {
+    void measuresEffectOfPortInLabels() {
         Topology with = of(ketama().withLabel("{server:long}-{i}"), EIGHT);
         Topology without = of(ketama(), servers(8, "10.0.0.%d"));
         assertThat(differing(with, without)).isBetween(0.8655, 0.8665);
@@ -104,7 +104,7 @@ class DifferenceTest {
     }
 
     @Test
-    void aServerNamedInTwoWaysIsOne() {
+    void matchesServerUnderTwoNames() {
         NodeMatch match = NodeMatch.with(of(ketama(), EIGHT));
         assertThat(match.idOf(Node.of("10.0.0.3"))).contains("10.0.0.3:11211");
         assertThat(match.idOf(Node.of("c").withAddress("redis://10.0.0.3:11211")))
@@ -117,7 +117,7 @@ class DifferenceTest {
     }
 
     @Test
-    void theExactShareAndTheFirstPosition() {
+    void reportsExactShareAndFirstDifferingPosition() {
         RingRule rule = RingRule.TOKENS
                 .withSpace(Space.modulus(100))
                 .withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.modulus(100)));
@@ -137,7 +137,7 @@ class DifferenceTest {
     }
 
     @Test
-    void aTie() {
+    void attributesDifferenceToTieRule() {
         RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.bits(8)))
                 .withLabel("{id}-{i}")
                 .withPoints(20);

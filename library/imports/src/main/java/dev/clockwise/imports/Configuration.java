@@ -2,64 +2,66 @@ package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The configuration of another system, such as twemproxy or nginx.
+ * An imported configuration of another system, such as twemproxy or nginx.
  *
  * <pre>{@code
  * Pool pool = Configuration.read(Path.of("nutcracker.yml")).pool("sessions");
  * Topology topology = pool.topology();
  * }</pre>
  *
- * @param name what messages call it
- * @param pools all its pools in their order, also those without a topology
+ * @param name the name to use in error messages
+ * @param pools all server pools in file order, including those that cannot be converted to a topology
  */
 public record Configuration(String name, List<Pool> pools) {
 
-    /** Copies the list. */
+    /** Makes an immutable copy of the pool list. */
     public Configuration {
         pools = List.copyOf(pools);
     }
 
     /**
-     * Reads a file, and guesses its format from the content.
+     * Reads a file, detecting its format from the content.
      *
-     * @throws DocumentException if the file cannot be read, has no known format or is malformed
+     * @throws DocumentException if the file is unreadable, malformed or in an unknown format
      */
     public static Configuration read(Path file) {
         String name = file.toString();
         return parse(DocumentFile.read(file), name)
-                .orElseThrow(() -> new DocumentException(name, "looks like none of the formats " + Format.names()));
+                .orElseThrow(() -> new DocumentException(name, "does not match any of the formats " + Format.names()));
     }
 
     /**
-     * Reads the content of a file, and guesses its format. It is empty for unknown text. The content may be saved as
-     * UTF-16 or gzip, stand between prompts, or lie in a Kubernetes manifest.
+     * Parses a configuration, detecting its format, or returns empty if the format is unknown. The content may be
+     * UTF-16, gzip-compressed, surrounded by shell prompts, or embedded in a Kubernetes manifest.
      *
-     * @param name what messages call the content
-     * @throws DocumentException at the first line that is malformed, or if the text is known to be no configuration
+     * @param name the name to use in error messages
+     * @throws DocumentException if the content is malformed, or is recognized as something other than a configuration
      */
     public static Optional<Configuration> parse(byte[] content, String name) {
-        return ConfigurationReader.read(Source.of(name, content), null).map(pools -> new Configuration(name, pools));
+        return ConfigurationReader.read(ConfigText.of(name, content), null)
+                .map(pools -> new Configuration(name, pools));
     }
 
     /**
-     * Reads the content of a file in a given format.
+     * Parses a configuration in the given format.
      *
-     * @param name what messages call the content
-     * @throws DocumentException at the first line that is malformed
+     * @param name the name to use in error messages
+     * @throws DocumentException if the content is malformed
      */
     public static Configuration parse(byte[] content, String name, Format format) {
         return new Configuration(
-                name, ConfigurationReader.read(Source.of(name, content), format).orElseThrow());
+                name,
+                ConfigurationReader.read(ConfigText.of(name, content), format).orElseThrow());
     }
 
     /**
-     * The pool with this name.
+     * Returns the pool with the given name.
      *
      * @throws DocumentException if there is none
      */
@@ -68,8 +70,8 @@ public record Configuration(String name, List<Pool> pools) {
         if (!names.contains(poolName)) {
             throw new DocumentException(
                     name,
-                    "has no pool " + Wording.quoted(poolName) + ": it has "
-                            + (names.isEmpty() ? "none" : Wording.list(names, 20)));
+                    "has no pool " + Formatting.quoted(poolName) + ": it has "
+                            + (names.isEmpty() ? "none" : Formatting.list(names, 20)));
         }
         return pools.get(names.indexOf(poolName));
     }

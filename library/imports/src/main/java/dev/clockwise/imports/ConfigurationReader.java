@@ -1,7 +1,7 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,112 +11,123 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a configuration out of what it is wrapped in, and hands it to its importer. */
+/**
+ * Extracts a configuration from a terminal transcript or manifest, if necessary, and passes it to the matching
+ * importer.
+ */
 final class ConfigurationReader {
 
     private ConfigurationReader() {}
 
     /**
-     * The pools of a file; empty if no format is given and none is recognized.
+     * Returns the pools in a file, or empty if no format is given and none is detected.
      *
-     * @throws DocumentException if the file is malformed, or is known to be something else
+     * @throws DocumentException if the file is malformed, or is recognized as something other than a configuration
      */
-    static Optional<List<Pool>> read(Source file, @Nullable Format given) {
+    static Optional<List<Pool>> read(ConfigText file, @Nullable Format explicitFormat) {
         Transcript transcript = Transcript.of(file);
-        Source source = transcript.source();
-        NearMiss.refuseDescription(source);
+        ConfigText source = transcript.source();
+        MistakenInput.rejectKubectlDescribe(source);
         try {
             List<Manifest.Entry> entries = Manifest.entries(source);
-            Optional<List<Pool>> pools =
-                    entries.isEmpty() ? plain(source, given) : Optional.of(wrapped(source, entries, given));
-            pools.ifPresent(all -> all.forEach(pool -> transcript.skipped().forEach(pool::skip)));
+            Optional<List<Pool>> pools = entries.isEmpty()
+                    ? readUnwrapped(source, explicitFormat)
+                    : Optional.of(readManifest(source, entries, explicitFormat));
+            pools.ifPresent(
+                    poolList -> poolList.forEach(pool -> transcript.skipped().forEach(pool::skipLine)));
             return pools;
         } catch (DocumentException e) {
-            throw NearMiss.blameTemplate(source, e);
+            throw MistakenInput.refineTemplateError(source, e);
         }
     }
 
-    /** The format of a file, or of the first configuration in it. */
-    static Optional<Format> guess(Source file) {
-        Source source = Transcript.of(file).source();
+    /** Detects the format of a file or, for a manifest, of its first configuration. */
+    static Optional<Format> guess(ConfigText file) {
+        ConfigText source = Transcript.of(file).source();
         List<Manifest.Entry> entries = Manifest.entries(source);
         return Format.of(entries.isEmpty() ? source : entries.get(0).text());
     }
 
-    private static Optional<List<Pool>> plain(Source source, @Nullable Format given) {
-        Optional<Format> seen = Format.of(source);
-        if (seen.isEmpty()) {
-            NearMiss.refuse(source);
+    private static Optional<List<Pool>> readUnwrapped(ConfigText source, @Nullable Format explicitFormat) {
+        Optional<Format> detected = Format.of(source);
+        if (detected.isEmpty()) {
+            MistakenInput.rejectIfRecognized(source);
         }
-        return Optional.ofNullable(given).or(() -> seen).map(format -> pools(source, format));
+        return Optional.ofNullable(explicitFormat).or(() -> detected).map(format -> importPools(source, format));
     }
 
-    private static List<Pool> pools(Source source, Format format) {
+    private static List<Pool> importPools(ConfigText source, Format format) {
         List<Pool> pools = format.read(source);
-        pools.forEach(pool -> ServerNames.check(pool, source));
+        pools.forEach(pool -> ServerNameCheck.check(pool, source));
         return pools;
     }
 
-    private static List<Pool> wrapped(Source source, List<Manifest.Entry> entries, @Nullable Format given) {
+    private static List<Pool> readManifest(
+            ConfigText source, List<Manifest.Entry> entries, @Nullable Format explicitFormat) {
         List<Manifest.Entry> chosen = entries.stream()
-                .filter(entry -> given == null || given.recognizes(entry.text()))
+                .filter(entry -> explicitFormat == null || explicitFormat.recognizes(entry.text()))
                 .toList();
         if (chosen.isEmpty()) {
             throw new DocumentException(
                     source.name(),
-                    "holds no configuration of " + given + " (it holds "
-                            + Wording.list(
+                    "contains no " + explicitFormat + " configuration (it contains "
+                            + Formatting.list(
                                     entries.stream()
-                                            .map(entry -> Wording.brief(entry.name()))
+                                            .map(entry -> Formatting.abbreviate(entry.name()))
                                             .toList(),
                                     8)
-                            + "): name another format, or none");
+                            + "): specify another format, or omit the format");
         }
         Map<Pool, Manifest.Entry> pools = new LinkedHashMap<>();
         for (Manifest.Entry entry : chosen) {
-            pools(source, entry, given, chosen.size() == 1).forEach(pool -> pools.put(pool, entry));
+            importEntry(source, entry, explicitFormat, chosen.size() == 1).forEach(pool -> pools.put(pool, entry));
         }
-        Map<String, Long> uses =
+        Map<String, Long> nameCounts =
                 pools.keySet().stream().collect(Collectors.groupingBy(Pool::name, Collectors.counting()));
         Set<String> names = new HashSet<>();
         pools.forEach((pool, entry) -> {
-            if (uses.getOrDefault(pool.name(), 0L) > 1) {
+            if (nameCounts.getOrDefault(pool.name(), 0L) > 1) {
                 pool.rename(entry.name() + "/" + pool.name());
             }
             if (!names.add(pool.name())) {
                 throw entry.place()
-                        .error("entry " + Wording.quoted(entry.name())
+                        .error("entry " + Formatting.quoted(entry.name())
                                 + " was given twice: import the ConfigMaps of one namespace");
             }
         });
         return List.copyOf(pools.keySet());
     }
 
-    /** An entry that cannot be read does not stop the others. It stands as a pool without a topology. */
-    private static List<Pool> pools(Source source, Manifest.Entry entry, @Nullable Format given, boolean alone) {
+    /**
+     * Imports one manifest entry. Unless it is the only entry, a failure becomes a pool without a topology so that the
+     * others can still be imported.
+     */
+    private static List<Pool> importEntry(
+            ConfigText source, Manifest.Entry entry, @Nullable Format explicitFormat, boolean isOnlyEntry) {
         try {
-            List<Pool> pools = plain(entry.placed().get(), given).orElseThrow();
-            String origin = "read from the entry " + Wording.quoted(entry.name())
-                    + (entry.inPlace() ? "" : "; line numbers count from the start of its text");
+            List<Pool> pools =
+                    readUnwrapped(entry.positionedText().get(), explicitFormat).orElseThrow();
+            String origin = "read from the entry " + Formatting.quoted(entry.name())
+                    + (entry.keepsLineNumbers() ? "" : "; line numbers count from the start of its text");
             for (Pool pool : pools) {
                 pool.note(pool.place(), origin);
                 entry.related()
                         .ifPresent(
                                 other -> pool.warn(
                                         pool.place(),
-                                        "the entry " + Wording.quoted(other)
+                                        "the entry " + Formatting.quoted(other)
                                                 + " was left out: if it belongs to this configuration, join the two in one file"));
             }
             return pools;
         } catch (DocumentException e) {
-            if (alone) {
+            if (isOnlyEntry) {
                 throw e;
             }
-            Pool unread = new Pool(entry.name(), entry.place());
-            unread.refuse(
+            Pool failedPool = new Pool(entry.name(), entry.place());
+            failedPool.markUnsupported(
                     entry.place(),
-                    String.valueOf(NearMiss.blameTemplate(source, e).getMessage()));
-            return List.of(unread);
+                    String.valueOf(MistakenInput.refineTemplateError(source, e).getMessage()));
+            return List.of(failedPool);
         }
     }
 }

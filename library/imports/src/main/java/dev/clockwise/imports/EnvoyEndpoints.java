@@ -4,39 +4,43 @@ import dev.clockwise.Node;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of a cluster of Envoy. Not thread-safe. */
+/** Imports the endpoints of an Envoy cluster as the nodes of a pool. Not thread-safe. */
 final class EnvoyEndpoints {
 
     private static final Pattern IP = Pattern.compile("[0-9.]+");
 
-    /** An IPv6 address with an upper-case digit, a leading zero, or zeros that Envoy writes as two colons. */
-    private static final Pattern LONG_IPV6 =
+    /** An IPv6 address with an uppercase digit, a leading zero, or zeros that Envoy would compress to "::". */
+    private static final Pattern NON_CANONICAL_IPV6 =
             Pattern.compile("\\[.*([A-F]|\\b0[0-9a-f]|\\b0:0\\b|\\b0::|::0\\b).*]:\\d+");
 
-    /** By number. */
-    private static final List<String> HEALTH =
+    /** Indexed by protobuf enum number. */
+    private static final List<String> HEALTH_STATUSES =
             List.of("UNKNOWN", "HEALTHY", "UNHEALTHY", "DRAINING", "TIMEOUT", "DEGRADED");
 
-    private static final List<String> AWAY = HEALTH.subList(2, HEALTH.size());
+    private static final List<String> UNHEALTHY_STATUSES = HEALTH_STATUSES.subList(2, HEALTH_STATUSES.size());
 
-    /** Envoy's default. While the healthy part of the endpoints times this is below 100 %, others get requests too. */
+    /**
+     * Envoy's default overprovisioning factor. If the healthy fraction times this factor is below 100%, other endpoints
+     * also receive requests.
+     */
     private static final int OVERPROVISIONING_PERCENT = 140;
 
-    private static final Set<String> ASSIGNMENT = Set.of("@type", "clusterName", "endpoints", "policy");
-    private static final Set<String> LOCALITY = Set.of("lbEndpoints", "loadBalancingWeight", "priority");
-    private static final Set<String> ENTRY = Set.of("endpoint", "healthStatus", "metadata", "loadBalancingWeight");
-    private static final Set<String> ENDPOINT = Set.of("address", "hostname");
+    private static final Set<String> ASSIGNMENT_FIELDS = Set.of("@type", "clusterName", "endpoints", "policy");
+    private static final Set<String> LOCALITY_FIELDS = Set.of("lbEndpoints", "loadBalancingWeight", "priority");
+    private static final Set<String> LB_ENDPOINT_FIELDS =
+            Set.of("endpoint", "healthStatus", "metadata", "loadBalancingWeight");
+    private static final Set<String> ENDPOINT_FIELDS = Set.of("address", "hostname");
 
     private final Pool pool;
     private final EnvoyPolicy policy;
     private final String type;
-    private int localities;
+    private int localityCount;
     private int endpointCount;
     private int healthyCount;
 
@@ -46,12 +50,12 @@ final class EnvoyEndpoints {
         this.type = type;
     }
 
-    /** Adds those of the cluster to its pool, or says there why it has none. */
+    /** Adds the cluster's endpoints to the pool, or marks the pool as unsupported if it has none. */
     void addAll(Mapping cluster) {
-        Mapping assignment = Fields.mapping(cluster, "load_assignment");
-        EnvoyImporter.leaveOut(pool, assignment, ASSIGNMENT);
+        Mapping assignment = ConfigFields.mapping(cluster, "load_assignment");
+        EnvoyImporter.reportUnusedFields(pool, assignment, ASSIGNMENT_FIELDS);
         if (assignment == null || assignment.find("endpoints") == null) {
-            pool.refuse(
+            pool.markUnsupported(
                     cluster.place(),
                     type.equals("EDS")
                             ? "its endpoints come from a management server (EDS): they are not in this file"
@@ -60,14 +64,14 @@ final class EnvoyEndpoints {
                                     : "it has no load_assignment with endpoints");
             return;
         }
-        for (Value locality : Fields.items(assignment, "endpoints")) {
-            localities++;
+        for (Value locality : ConfigFields.items(assignment, "endpoints")) {
+            localityCount++;
             addLocality(locality.mapping("a locality of endpoints"));
         }
         if (!pool.hasNodes()) {
-            pool.refuse(cluster.place(), "it has no endpoints");
+            pool.markUnsupported(cluster.place(), "it has no endpoints");
         }
-        Word factor = Fields.word(Fields.mapping(assignment, "policy"), "overprovisioning_factor");
+        Word factor = ConfigFields.word(ConfigFields.mapping(assignment, "policy"), "overprovisioning_factor");
         long percent = factor == null
                 ? OVERPROVISIONING_PERCENT
                 : factor.integer("overprovisioning_factor", 1, 4_294_967_295L);
@@ -80,70 +84,75 @@ final class EnvoyEndpoints {
     }
 
     private void addLocality(Mapping locality) {
-        EnvoyImporter.leaveOut(pool, locality, LOCALITY);
-        Word priority = Fields.word(locality, "priority");
+        EnvoyImporter.reportUnusedFields(pool, locality, LOCALITY_FIELDS);
+        Word priority = ConfigFields.word(locality, "priority");
         if (priority != null && priority.integer("priority", 0, 128) > 0) {
             pool.note(
                     priority.place(),
                     "endpoints of priority " + priority.text()
-                            + " were left out: they get keys only while those before fail");
+                            + " were left out: they receive keys only while higher-priority endpoints fail");
             return;
         }
-        if (Fields.find(locality, "lb_endpoints") == null) {
+        if (ConfigFields.find(locality, "lb_endpoints") == null) {
             return;
         }
-        Word weight = Fields.word(locality, "load_balancing_weight");
-        long weighs = weight == null ? 0 : weight.integer("load_balancing_weight", 1, 4_294_967_295L);
-        if (policy.weighsLocalities() && weight == null) {
+        Word weight = ConfigFields.word(locality, "load_balancing_weight");
+        long weightValue = weight == null ? 0 : weight.integer("load_balancing_weight", 1, 4_294_967_295L);
+        if (policy.localityWeighted() && weight == null) {
             pool.note(
                     locality.place(),
-                    "endpoints of a locality without load_balancing_weight weigh 0 here, as it gets no keys");
+                    "endpoints of a locality without load_balancing_weight are imported with weight 0,"
+                            + " because that locality receives no keys");
         }
-        for (Value endpoint : Fields.items(locality, "lb_endpoints")) {
-            add(endpoint.mapping("an endpoint"), weighs);
+        for (Value endpoint : ConfigFields.items(locality, "lb_endpoints")) {
+            addEndpoint(endpoint.mapping("an endpoint"), weightValue);
         }
     }
 
-    private void add(Mapping described, long localityWeight) {
-        Mapping endpoint = Fields.mapping(described, "endpoint");
-        EnvoyImporter.leaveOut(pool, described, ENTRY);
-        EnvoyImporter.leaveOut(pool, endpoint, ENDPOINT);
-        Word weight = Fields.word(described, "load_balancing_weight");
-        long weighs = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
-        Place place = described.place();
+    private void addEndpoint(Mapping lbEndpoint, long localityWeight) {
+        Mapping endpoint = ConfigFields.mapping(lbEndpoint, "endpoint");
+        EnvoyImporter.reportUnusedFields(pool, lbEndpoint, LB_ENDPOINT_FIELDS);
+        EnvoyImporter.reportUnusedFields(pool, endpoint, ENDPOINT_FIELDS);
+        Word weight = ConfigFields.word(lbEndpoint, "load_balancing_weight");
+        long weightValue = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
+        Place place = lbEndpoint.place();
         String address = address(place, endpoint);
-        Word health = Fields.choice(described, "health_status", HEALTH);
-        boolean sick = health != null && AWAY.contains(health.oneOf("health_status", HEALTH));
+        Word health = ConfigFields.enumValue(lbEndpoint, "health_status", HEALTH_STATUSES);
+        boolean unhealthy =
+                health != null && UNHEALTHY_STATUSES.contains(health.oneOf("health_status", HEALTH_STATUSES));
         endpointCount++;
-        healthyCount += sick ? 0 : 1;
-        boolean away = sick || (policy.weighsLocalities() && localityWeight == 0);
-        if (health != null && sick) {
+        healthyCount += unhealthy ? 0 : 1;
+        boolean excluded = unhealthy || (policy.localityWeighted() && localityWeight == 0);
+        if (health != null && unhealthy) {
             pool.note(
                     health.place(),
-                    "endpoint " + Wording.quoted(address) + " weighs 0 here: its health_status is "
-                            + Wording.brief(health.text()));
+                    "endpoint " + Formatting.quoted(address) + " is imported with weight 0: its health_status is "
+                            + Formatting.abbreviate(health.text()));
         }
-        String label = label(place, described, endpoint, address);
-        pool.node(place, place.check(() -> {
-            Node node = Node.of(address).withWeight(away ? 0 : weighs);
+        String label = label(place, lbEndpoint, endpoint, address);
+        pool.addNode(place, place.check(() -> {
+            Node node = Node.of(address).withWeight(excluded ? 0 : weightValue);
             node = label.equals(address) ? node : node.withAttribute("name", label);
-            return policy.weighsLocalities() ? inLocality(node, localityWeight) : node;
+            return policy.localityWeighted() ? inLocality(node, localityWeight) : node;
         }));
     }
 
     private Node inLocality(Node node, long weight) {
-        return node.withAttribute("locality", Integer.toString(localities))
+        return node.withAttribute("locality", Integer.toString(localityCount))
                 .withAttribute("localityWeight", Long.toString(weight));
     }
 
-    /** From what points are made: a key in its metadata, its host name, or its address. */
-    private String label(Place place, Mapping described, @Nullable Mapping endpoint, String address) {
-        Mapping filters = Fields.mapping(Fields.mapping(described, "metadata"), "filter_metadata");
-        Word key = Fields.word(Fields.mapping(filters, "envoy.lb"), "hash_key");
+    /**
+     * Returns the string that Envoy hashes for an endpoint: its metadata {@code hash_key}, its host name or its
+     * address.
+     */
+    private String label(Place place, Mapping lbEndpoint, @Nullable Mapping endpoint, String address) {
+        Mapping filters = ConfigFields.mapping(ConfigFields.mapping(lbEndpoint, "metadata"), "filter_metadata");
+        Word key = ConfigFields.word(ConfigFields.mapping(filters, "envoy.lb"), "hash_key");
         if (key != null && !key.text().isEmpty()) {
             return key.text();
         }
-        Word hostname = Fields.word(endpoint, "hostname");
+        Word hostname = ConfigFields.word(endpoint, "hostname");
         if (policy.useHostname()) {
             if (hostname != null && !hostname.text().isEmpty()) {
                 return hostname.text();
@@ -151,18 +160,18 @@ final class EnvoyEndpoints {
             if (type.endsWith("_DNS")) {
                 return host(address);
             }
-            pool.refuse(place, "use_hostname_for_hashing needs a hostname of endpoint " + Wording.quoted(address));
+            pool.markUnsupported(
+                    place, "use_hostname_for_hashing needs a hostname for endpoint " + Formatting.quoted(address));
         } else if (type.endsWith("_DNS") && !isIp(address)) {
-            pool.refuse(
+            pool.markUnsupported(
                     place,
-                    "the points of " + Wording.quoted(address)
-                            + " are made from the address that its name resolves to: write"
-                            + " addresses in place of names");
-        } else if (LONG_IPV6.matcher(address).matches()) {
+                    "Envoy hashes the IP address that " + Formatting.quoted(address)
+                            + " resolves to: replace the names with IP addresses");
+        } else if (NON_CANONICAL_IPV6.matcher(address).matches()) {
             pool.warn(
                     place,
-                    "Envoy hashes an IPv6 address in its shortest form, in lower case: write " + Wording.quoted(address)
-                            + " that way");
+                    "Envoy hashes an IPv6 address in its shortest form, in lower case: write "
+                            + Formatting.quoted(address) + " that way");
         }
         return address;
     }
@@ -179,18 +188,17 @@ final class EnvoyEndpoints {
     }
 
     private static String address(Place place, @Nullable Mapping endpoint) {
-        Mapping address = Fields.mapping(endpoint, "address");
-        Mapping socket = Fields.mapping(address, "socket_address");
-        Word pipe = Fields.word(Fields.mapping(address, "pipe"), "path");
+        Mapping address = ConfigFields.mapping(endpoint, "address");
+        Mapping socket = ConfigFields.mapping(address, "socket_address");
+        Word pipe = ConfigFields.word(ConfigFields.mapping(address, "pipe"), "path");
         if (pipe != null) {
             return pipe.text();
         }
-        Word host = Fields.word(socket, "address");
-        Word port = Fields.word(socket, "port_value");
+        Word host = ConfigFields.word(socket, "address");
+        Word port = ConfigFields.word(socket, "port_value");
         if (host == null || port == null) {
-            throw place.error(
-                    "an endpoint must have an address with socket_address, its address and port_value, or pipe"
-                            + " (had none)");
+            throw place.error("an endpoint must have either a socket_address with address and port_value, or a"
+                    + " pipe (had neither)");
         }
         long number = port.integer("port_value", 0, 65_535);
         return (host.text().contains(":") ? "[" + host.text() + "]" : host.text()) + ":" + number;

@@ -3,7 +3,7 @@ package dev.clockwise.imports;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Sequence;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,17 +13,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The clusters of Envoy, in its configuration, in its dump, in a list of resources, or alone; in YAML or JSON. */
+/**
+ * Imports Envoy clusters from YAML or JSON: a bootstrap configuration, a config dump, a resource list or a single
+ * cluster.
+ */
 final class EnvoyImporter {
 
-    private static final Pattern TYPICAL = Pattern.compile(
+    private static final Pattern SIGNATURE = Pattern.compile(
             "\\b(lb_policy|lbPolicy|load_assignment|loadAssignment|load_balancing_policy"
                     + "|static_resources|lb_endpoints|staticResources|lbEndpoints|loadBalancingPolicy|cds_config)\"?\\s*:");
 
     private static final List<String> TYPES = List.of("STATIC", "STRICT_DNS", "LOGICAL_DNS", "EDS", "ORIGINAL_DST");
 
-    /** Settings of a cluster that are read. */
-    private static final Set<String> READ = Set.of(
+    private static final Set<String> IMPORTED_FIELDS = Set.of(
             "@type",
             "name",
             "type",
@@ -34,40 +36,41 @@ final class EnvoyImporter {
             "commonLbConfig",
             "loadAssignment");
 
-    /** The settings that move keys and that a topology cannot express, each with its effect. */
-    private static final Map<String, String> MOVES_KEYS = Map.of(
-            "lbSubsetConfig", "requests with metadata go to a part of the endpoints",
-            "outlierDetection", "while an endpoint is ejected, Envoy places its keys over the others",
-            "clusterType", "an extension decides which endpoints there are",
-            "namedEndpoints", "it may name more endpoints",
-            "loadBalancerEndpoints", "it may name more endpoints",
-            "ledsClusterLocalityConfig", "it may name more endpoints");
+    /** Settings that affect key placement but that a topology cannot express, with a description of each effect. */
+    private static final Map<String, String> UNSUPPORTED_EFFECTS = Map.of(
+            "lbSubsetConfig", "requests with metadata go to a subset of the endpoints",
+            "outlierDetection", "while an endpoint is ejected, Envoy redistributes its keys to the others",
+            "clusterType", "an extension determines the endpoints",
+            "namedEndpoints", "it may define more endpoints",
+            "loadBalancerEndpoints", "it may define more endpoints",
+            "ledsClusterLocalityConfig", "it may define more endpoints");
 
     private EnvoyImporter() {}
 
-    static boolean recognizes(Source source) {
-        return TYPICAL.matcher(source.text()).find();
+    static boolean recognizes(ConfigText source) {
+        return SIGNATURE.matcher(source.text()).find();
     }
 
-    static List<Pool> read(Source source) {
+    static List<Pool> read(ConfigText source) {
         Value root = source.isJson() ? source.json() : source.yaml();
-        EnvoyRedis redis = new EnvoyRedis(root);
+        EnvoyRedisFilters redis = new EnvoyRedisFilters(root);
         List<Pool> pools = new ArrayList<>();
         Set<String> names = new HashSet<>();
         for (Value cluster : clusters(root)) {
-            Pool pool = pool(cluster.mapping("a cluster"), redis);
+            Pool pool = importCluster(cluster.mapping("a cluster"), redis);
             if (!names.add(pool.name())) {
-                throw cluster.place().error("cluster " + Wording.quoted(pool.name()) + " was given twice");
+                throw cluster.place().error("cluster " + Formatting.quoted(pool.name()) + " was given twice");
             }
             pools.add(pool);
         }
-        Mapping managed = root instanceof Mapping top
-                ? Fields.mapping(Fields.mapping(top, "dynamic_resources"), "cds_config")
+        Mapping cdsConfig = root instanceof Mapping top
+                ? ConfigFields.mapping(ConfigFields.mapping(top, "dynamic_resources"), "cds_config")
                 : null;
-        if (managed != null && pools.stream().allMatch(Pool::isRefused)) {
-            throw managed.place()
-                    .error("the clusters come from cds_config, and none in this file gives a topology:"
-                            + " import the file that it names, or /config_dump of Envoy's admin");
+        if (cdsConfig != null && pools.stream().allMatch(Pool::isUnsupported)) {
+            throw cdsConfig
+                    .place()
+                    .error("the clusters come from cds_config, and none in this file can be imported: import"
+                            + " the file that cds_config refers to, or /config_dump from Envoy's admin interface");
         }
         return pools;
     }
@@ -77,38 +80,40 @@ final class EnvoyImporter {
             return list.items();
         }
         Mapping top = root.mapping("a configuration");
-        Mapping statics = Fields.mapping(top, "static_resources");
-        if (statics != null || top.find("clusters") != null) {
-            return Fields.items(statics == null ? top : statics, "clusters");
+        Mapping staticResources = ConfigFields.mapping(top, "static_resources");
+        if (staticResources != null || top.find("clusters") != null) {
+            return ConfigFields.items(staticResources == null ? top : staticResources, "clusters");
         }
         if (top.find("configs") != null) {
-            return dumped(top);
+            return clustersFromDump(top);
         }
         if (top.find("resources") != null) {
-            return Fields.items(top, "resources").stream()
-                    .filter(each -> !isListener(each))
+            return ConfigFields.items(top, "resources").stream()
+                    .filter(resource -> !isListener(resource))
                     .toList();
         }
-        return Fields.find(top, "load_assignment") == null && top.find("endpoints") == null ? List.of() : List.of(top);
+        return ConfigFields.find(top, "load_assignment") == null && top.find("endpoints") == null
+                ? List.of()
+                : List.of(top);
     }
 
-    /** The clusters in use, from {@code /config_dump}. */
-    private static List<Value> dumped(Mapping dump) {
-        return Fields.items(dump, "configs").stream()
+    /** Returns the active clusters in the output of {@code /config_dump}. */
+    private static List<Value> clustersFromDump(Mapping dump) {
+        return ConfigFields.items(dump, "configs").stream()
                 .map(part -> part.mapping("a part of configs"))
                 .flatMap(part -> Stream.of("static_clusters", "dynamic_active_clusters")
-                        .flatMap(name -> Fields.items(part, name).stream()))
+                        .flatMap(name -> ConfigFields.items(part, name).stream()))
                 .map(entry -> entry.mapping("an entry of clusters").require("an entry of clusters", "cluster"))
                 .toList();
     }
 
     private static boolean isListener(Value resource) {
-        Word type = Fields.word(resource.mapping("a resource"), "@type");
+        Word type = ConfigFields.word(resource.mapping("a resource"), "@type");
         return type != null && type.text().endsWith(".Listener");
     }
 
-    private static Pool pool(Mapping cluster, EnvoyRedis redis) {
-        Word name = Fields.word(cluster, "name");
+    private static Pool importCluster(Mapping cluster, EnvoyRedisFilters redis) {
+        Word name = ConfigFields.word(cluster, "name");
         if (name == null) {
             throw cluster.place()
                     .error(
@@ -117,26 +122,28 @@ final class EnvoyImporter {
                                     : "these are endpoints for EDS, without a policy: put them into their cluster as load_assignment");
         }
         Pool pool = new Pool(name.text(), cluster.place());
-        leaveOut(pool, cluster, READ);
-        Word extension = Fields.word(Fields.mapping(cluster, "cluster_type"), "name");
+        reportUnusedFields(pool, cluster, IMPORTED_FIELDS);
+        Word extension = ConfigFields.word(ConfigFields.mapping(cluster, "cluster_type"), "name");
         if (extension != null && extension.is("envoy.clusters.redis")) {
-            pool.refuse(
+            pool.markUnsupported(
                     extension.place(),
                     "it is a Redis Cluster, which needs no import: use -t cluster://HOST:PORT with one of its endpoints");
             return pool;
         }
-        EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.serves(pool, cluster));
+        EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.applyTo(pool, cluster));
         if (policy != null) {
-            Word type = Fields.choice(cluster, "type", TYPES);
+            Word type = ConfigFields.enumValue(cluster, "type", TYPES);
             new EnvoyEndpoints(pool, policy, type == null ? "STATIC" : type.text()).addAll(cluster);
         }
         return pool;
     }
 
-    /** Reports the fields that are not read: a warning for each that moves keys, one note for the rest. */
-    static void leaveOut(Pool pool, @Nullable Mapping mapping, Set<String> read) {
-        for (Word name : Fields.unread(mapping, read)) {
-            String effect = MOVES_KEYS.get(Fields.camel(name.text()));
+    /**
+     * Reports fields that are not imported: a warning for each that affects placement, and a single note for the rest.
+     */
+    static void reportUnusedFields(Pool pool, @Nullable Mapping mapping, Set<String> importedFields) {
+        for (Word name : ConfigFields.unusedFields(mapping, importedFields)) {
+            String effect = UNSUPPORTED_EFFECTS.get(ConfigFields.toCamelCase(name.text()));
             if (effect == null) {
                 pool.ignore(name);
             } else {

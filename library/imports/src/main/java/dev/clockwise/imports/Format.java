@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of configuration that can be read. A text has the first format that recognizes it. */
+/** The configuration formats that can be imported. Detection tries them in declaration order. */
 public enum Format {
-    /** What CLUSTER NODES of Redis prints. */
-    REDIS_NODES("what CLUSTER NODES of Redis prints"),
-    /** What nodetool ring of Cassandra prints. */
-    CASSANDRA_RING("what nodetool ring of Cassandra prints"),
+    /** The output of the Redis CLUSTER NODES command. */
+    REDIS_NODES("the output of Redis CLUSTER NODES"),
+    /** The output of Cassandra's {@code nodetool ring}. */
+    CASSANDRA_RING("the output of Cassandra's nodetool ring"),
     /** The upstream blocks of nginx. */
-    NGINX("the upstream blocks of nginx"),
+    NGINX("nginx upstream blocks"),
     /** The backends of HAProxy. */
-    HAPROXY("the backends of HAProxy"),
-    /** The JSON of mcrouter. */
-    MCROUTER("the JSON of mcrouter"),
+    HAPROXY("HAProxy backends"),
+    /** An mcrouter JSON configuration. */
+    MCROUTER("an mcrouter JSON configuration"),
     /** The clusters of Envoy. */
-    ENVOY("the clusters of Envoy"),
-    /** The YAML of twemproxy (nutcracker). */
-    TWEMPROXY("the YAML of twemproxy (nutcracker)");
+    ENVOY("Envoy clusters"),
+    /** A twemproxy (nutcracker) YAML configuration. */
+    TWEMPROXY("a twemproxy (nutcracker) YAML configuration");
 
     private final String description;
 
@@ -29,7 +29,7 @@ public enum Format {
         this.description = description;
     }
 
-    /** The format with this name, such as {@code redis-nodes}. */
+    /** Returns the format with the given name, such as {@code redis-nodes}. */
     public static Optional<Format> named(String name) {
         return Arrays.stream(values())
                 .filter(format -> format.toString().equals(name))
@@ -37,35 +37,35 @@ public enum Format {
     }
 
     /**
-     * Guesses the format from the content. It is empty for a document of Clockwise, and for unknown text.
+     * Detects the format of the content. Returns empty for a Clockwise document or unrecognized text.
      *
-     * @param name what messages call the content
+     * @param name the name to use in error messages
      * @throws DocumentException if the content is not text, or is a Kubernetes manifest without a configuration
      */
     public static Optional<Format> guess(byte[] content, String name) {
-        return ConfigurationReader.guess(Source.of(name, content));
+        return ConfigurationReader.guess(ConfigText.of(name, content));
     }
 
-    /** The format of a text that is not wrapped. */
-    static Optional<Format> of(Source source) {
-        return source.isOwnDocument()
+    /** Detects the format of text that has already been extracted from any transcript or manifest. */
+    static Optional<Format> of(ConfigText source) {
+        return source.isClockwiseDocument()
                 ? Optional.empty()
                 : Arrays.stream(values())
                         .filter(format -> format.recognizes(source))
                         .findFirst();
     }
 
-    /** All names, for messages. */
+    /** Returns all format names, separated by commas. */
     public static String names() {
         return String.join(", ", Arrays.stream(values()).map(Format::toString).toList());
     }
 
-    /** What it reads, in a few words. */
+    /** Returns a short description for help text. */
     public String description() {
         return description;
     }
 
-    boolean recognizes(Source source) {
+    boolean recognizes(ConfigText source) {
         return switch (this) {
             case REDIS_NODES -> RedisNodesImporter.recognizes(source);
             case CASSANDRA_RING -> CassandraImporter.recognizes(source);
@@ -77,7 +77,7 @@ public enum Format {
         };
     }
 
-    List<Pool> read(Source source) {
+    List<Pool> read(ConfigText source) {
         return switch (this) {
             case REDIS_NODES -> RedisNodesImporter.read(source);
             case CASSANDRA_RING -> CassandraImporter.read(source);
@@ -89,7 +89,7 @@ public enum Format {
         };
     }
 
-    /** Its name, such as {@code redis-nodes}. */
+    /** Returns the format's name, such as {@code redis-nodes}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

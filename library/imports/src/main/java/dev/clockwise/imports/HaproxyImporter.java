@@ -2,7 +2,7 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.imports.HaproxySettings.ServerOptions;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code backend} and {@code listen} sections of HAProxy. */
+/** Imports the {@code backend} and {@code listen} sections of an HAProxy configuration. */
 final class HaproxyImporter {
 
     private static final Pattern SECTION = Pattern.compile("[ \\t]*(backend|listen)[ \\t]+[^\\s;{}=:]+([ \\t].*)?");
@@ -40,51 +40,51 @@ final class HaproxyImporter {
             "traces",
             "userlist");
 
-    /** Keywords whose words the topology says. */
-    private static final Set<String> PLACING =
+    /** The keywords whose arguments are imported into the topology. */
+    private static final Set<String> PLACEMENT_KEYWORDS =
             Set.of("balance", "default-server", "hash-balance-factor", "hash-type", "server", "server-template");
 
     private static final Pattern IPV4 = Pattern.compile("(?:ipv4@)?(\\d{1,3}(?:\\.\\d{1,3}){3})(?::(\\d{1,5}))?");
     private static final Pattern TEMPLATE = Pattern.compile("(?:(\\d{1,7})-)?(\\d{1,7})");
-    private static final int MOST_OF_A_TEMPLATE = 100_000;
+    private static final int MAX_SERVERS_PER_TEMPLATE = 100_000;
 
     private static final Pattern KEYWORD = Pattern.compile("[\\w.-]+");
     private static final Pattern FAMILY = Pattern.compile("^(?:ipv|tcp)[46]?@");
 
     private HaproxyImporter() {}
 
-    static boolean recognizes(Source source) {
+    static boolean recognizes(ConfigText source) {
         return source.hasLine(SECTION) && source.hasLine(SERVER);
     }
 
-    static List<Pool> read(Source source) {
-        return new Reading(source).pools();
+    static List<Pool> read(ConfigText source) {
+        return new Parser(source).parse();
     }
 
-    /** One reading of a configuration. */
-    private static final class Reading {
+    /** Parses one configuration. Single-use. */
+    private static final class Parser {
 
-        private final Source source;
+        private final ConfigText source;
         private final List<Pool> pools = new ArrayList<>();
         private final Set<String> names = new HashSet<>();
-        private final Map<String, HaproxySettings> named = new HashMap<>();
+        private final Map<String, HaproxySettings> namedDefaults = new HashMap<>();
         private HaproxySettings defaults = new HaproxySettings();
         private HaproxySettings settings = new HaproxySettings();
         private @Nullable Pool pool;
         private boolean inDefaults;
         private int templateServers;
-        private final Map<String, Word> given = new HashMap<>();
+        private final Map<String, Word> seenSettings = new HashMap<>();
         private final List<HaproxyServer> servers = new ArrayList<>();
 
-        Reading(Source source) {
+        Parser(ConfigText source) {
             this.source = source;
         }
 
-        List<Pool> pools() {
-            boolean begun = false;
+        List<Pool> parse() {
+            boolean inSection = false;
             for (int line = 1; line <= source.lines().size(); line++) {
-                HaproxyLines.Line read = HaproxyLines.of(source, line);
-                List<Word> words = read.words();
+                HaproxyTokenizer.Line parsedLine = HaproxyTokenizer.of(source, line);
+                List<Word> words = parsedLine.words();
                 if (words.isEmpty()) {
                     continue;
                 }
@@ -92,54 +92,55 @@ final class HaproxyImporter {
                 if (!Word.isAscii(first.text())
                         || ((pool != null || inDefaults)
                                 && !KEYWORD.matcher(first.text()).matches())) {
-                    throw first.isNot("a keyword", "of ASCII letters, digits, dots and dashes");
+                    throw first.mismatch("a keyword", "made of ASCII letters, digits, dots and dashes");
                 }
                 if (SECTIONS.contains(first.text())) {
-                    begun = true;
-                    end();
-                    begin(words);
+                    inSection = true;
+                    finishSection();
+                    startSection(words);
                 } else if (first.text().startsWith(".")) {
-                    takeCondition(first);
-                } else if (!begun) {
-                    throw first.error("a configuration of HAProxy must begin with a section such as backend (was "
-                            + Wording.quoted(first.text()) + ")");
+                    rejectConditional(first);
+                } else if (!inSection) {
+                    throw first.error("an HAProxy configuration must start with a section such as backend (was "
+                            + Formatting.quoted(first.text()) + ")");
                 } else if (pool != null || inDefaults) {
-                    take(words);
-                    if (PLACING.contains(first.text())) {
-                        read.variables().forEach(this::leaveVariable);
+                    parseDirective(words);
+                    if (PLACEMENT_KEYWORDS.contains(first.text())) {
+                        parsedLine.variables().forEach(this::noteUnexpandedVariable);
                     }
                 }
             }
-            end();
+            finishSection();
             return pools;
         }
 
-        private void takeCondition(Word word) {
-            boolean decides = pool != null || inDefaults;
-            if (decides && Set.of(".if", ".elif", ".else", ".endif").contains(word.text())) {
+        private void rejectConditional(Word word) {
+            boolean inRelevantSection = pool != null || inDefaults;
+            if (inRelevantSection && Set.of(".if", ".elif", ".else", ".endif").contains(word.text())) {
                 throw word.error(
-                        word.text() + " cannot be decided here: leave the lines that hold, without conditions");
+                        word.text() + " cannot be evaluated during import: remove the conditionals and keep only the"
+                                + " lines that apply");
             }
         }
 
-        private void begin(List<Word> words) {
+        private void startSection(List<Word> words) {
             String section = words.get(0).text();
             inDefaults = section.equals("defaults");
             pool = null;
             servers.clear();
-            given.clear();
+            seenSettings.clear();
             settings = new HaproxySettings(inDefaults ? new HaproxySettings() : defaults);
             if (!inDefaults && !section.equals("backend") && !section.equals("listen")) {
                 return;
             }
             int from = indexOf(words, "from");
             if (from > 0) {
-                settings = new HaproxySettings(base(words, from));
+                settings = new HaproxySettings(findDefaults(words, from));
             }
             if (inDefaults) {
                 defaults = settings;
                 if (words.size() > 1 && from != 1) {
-                    named.put(words.get(1).text(), settings);
+                    namedDefaults.put(words.get(1).text(), settings);
                 }
                 return;
             }
@@ -148,20 +149,20 @@ final class HaproxyImporter {
             }
             Word name = words.get(1);
             if (!names.add(name.text())) {
-                throw name.error("section " + Wording.quoted(name.text()) + " was given twice");
+                throw name.error("section " + Formatting.quoted(name.text()) + " was given twice");
             }
             pool = new Pool(name.text(), name.place());
         }
 
-        private HaproxySettings base(List<Word> words, int from) {
+        private HaproxySettings findDefaults(List<Word> words, int from) {
             if (from + 1 == words.size()) {
                 throw words.get(from)
-                        .error("from must stand before the name of a defaults section (was the end of the line)");
+                        .error("from must be followed by the name of a defaults section (was the end of the line)");
             }
             Word base = words.get(from + 1);
-            HaproxySettings found = named.get(base.text());
+            HaproxySettings found = namedDefaults.get(base.text());
             if (found == null) {
-                throw base.error("no defaults section above is named " + Wording.quoted(base.text()));
+                throw base.error("no defaults section above is named " + Formatting.quoted(base.text()));
             }
             return found;
         }
@@ -175,60 +176,60 @@ final class HaproxyImporter {
             return -1;
         }
 
-        private void take(List<Word> words) {
+        private void parseDirective(List<Word> words) {
             Word first = words.get(0);
             switch (first.text()) {
                 case "balance" -> {
-                    override(first);
+                    noteIfRepeated(first);
                     settings.balance = words;
                 }
                 case "hash-type" -> {
-                    override(first);
+                    noteIfRepeated(first);
                     settings.hashType = words;
                 }
                 case "hash-balance-factor" -> {
-                    override(first);
+                    noteIfRepeated(first);
                     settings.balanceFactor = words.size() > 1 ? words.get(1) : first;
                 }
                 case "mode" -> {
                     settings.http = indexOf(words, "http") > 0;
-                    settings.leaveOut(words);
+                    settings.recordUnused(words);
                 }
                 case "cookie" -> settings.cookie = first;
-                case "default-server" -> settings.server.take(words.subList(1, words.size()), settings);
+                case "default-server" -> settings.serverDefaults.parse(words.subList(1, words.size()), settings);
                 case "server" -> addServer(words);
                 case "server-template" -> addTemplate(words);
-                default -> settings.leaveOut(words);
+                default -> settings.recordUnused(words);
             }
         }
 
-        /** Reports a setting of this section that stands above another of its kind. */
-        private void override(Word setting) {
-            Word before = given.put(setting.text(), setting);
-            if (before != null) {
-                settings.leaveOut(reported -> reported.overridden(setting, before));
+        /** Adds a note if this setting overrides an earlier one in the same section. */
+        private void noteIfRepeated(Word setting) {
+            Word previous = seenSettings.put(setting.text(), setting);
+            if (previous != null) {
+                settings.recordUnused(target -> target.noteOverridden(setting, previous));
             }
         }
 
-        private void leaveVariable(Word variable) {
-            settings.leaveOut(reported -> reported.note(
+        private void noteUnexpandedVariable(Word variable) {
+            settings.recordUnused(target -> target.note(
                     variable.place(),
-                    "the environment variable " + Wording.brief(variable.text())
-                            + " stands as it is spelled, for its value is not known here"));
+                    "the environment variable " + Formatting.abbreviate(variable.text())
+                            + " was imported literally, because its value is unknown"));
         }
 
         private void addServer(List<Word> words) {
             if (pool == null) {
-                throw words.get(0).error("a server must stand in a backend or listen section");
+                throw words.get(0).error("a server must be in a backend or listen section");
             }
             if (words.size() < 3) {
-                throw words.get(0).error("a server must have a name and an address (was cut short)");
+                throw words.get(0).error("a server must have a name and an address (the line is incomplete)");
             }
             if (words.get(2).text().startsWith("_")) {
                 pool.warn(
                         words.get(2).place(),
                         "the address and the weight of server "
-                                + Wording.quoted(words.get(1).text())
+                                + Formatting.quoted(words.get(1).text())
                                 + " come from an SRV record, which is not in this file");
             }
             servers.add(server(words.get(1), words.get(1).text(), words));
@@ -236,66 +237,68 @@ final class HaproxyImporter {
 
         private void addTemplate(List<Word> words) {
             if (pool == null) {
-                throw words.get(0).error("a server-template must stand in a backend or listen section");
+                throw words.get(0).error("a server-template must be in a backend or listen section");
             }
             if (words.size() < 4) {
                 throw words.get(0)
-                        .error("a server-template must have a prefix, a number and an address (was cut short)");
+                        .error(
+                                "a server-template must have a prefix, a number and an address (the line is incomplete)");
             }
             Matcher range = TEMPLATE.matcher(words.get(2).text());
             if (!range.matches()) {
-                throw words.get(2).isNot("how many servers a template makes", "a number, or a range such as 1-5");
+                throw words.get(2).mismatch("the server count of a template", "a number, or a range such as 1-5");
             }
             int first = range.group(1) == null ? 1 : Integer.parseInt(range.group(1));
             int last = Integer.parseInt(range.group(2));
-            if (last < first || last - first >= MOST_OF_A_TEMPLATE) {
-                throw words.get(2).isNot("how many servers a template makes", "1 to " + MOST_OF_A_TEMPLATE);
+            if (last < first || last - first >= MAX_SERVERS_PER_TEMPLATE) {
+                throw words.get(2).mismatch("the server count of a template", "1 to " + MAX_SERVERS_PER_TEMPLATE);
             }
             templateServers += last - first + 1;
-            if (templateServers > Source.MAX_SERVERS) {
+            if (templateServers > ConfigText.MAX_SERVERS) {
                 throw words.get(2)
-                        .error("the templates of a file must make at most " + Source.MAX_SERVERS + " servers (were "
-                                + templateServers
-                                + " with this one): lower their numbers, or import only the backend that you need");
+                        .error("the templates in a file must create at most " + ConfigText.MAX_SERVERS
+                                + " servers (were " + templateServers
+                                + " with this one): lower their counts, or import only the backend that you need");
             }
             pool.warn(
                     words.get(0).place(),
-                    "servers of a template are there as far as DNS names them; all are taken to be there");
+                    "a template's servers exist only if DNS returns them; assuming that all of them exist");
             List<Word> rest = new ArrayList<>(words);
             rest.remove(2);
             for (int i = first; i <= last; i++) {
                 HaproxyServer server = server(words.get(1), words.get(1).text() + i, rest);
                 if (i > first) {
-                    server.options().id = null; // HAProxy gives an id to the first of a template only
+                    server.options().id = null; // HAProxy applies the id only to the template's first server
                 }
                 servers.add(server);
             }
         }
 
-        private HaproxyServer server(Word at, String name, List<Word> words) {
-            ServerOptions own = new ServerOptions(settings.server);
-            own.take(words.subList(3, words.size()), settings);
-            return new HaproxyServer(at.place(), name, words.get(2), own);
+        private HaproxyServer server(Word nameWord, String name, List<Word> words) {
+            ServerOptions options = new ServerOptions(settings.serverDefaults);
+            options.parse(words.subList(3, words.size()), settings);
+            return new HaproxyServer(nameWord.place(), name, words.get(2), options);
         }
 
-        private void end() {
-            Pool ended = pool;
-            if (ended == null || servers.isEmpty()) {
+        private void finishSection() {
+            Pool finished = pool;
+            if (finished == null || servers.isEmpty()) {
                 return;
             }
-            pools.add(ended);
-            settings.reportLeftOut(ended);
-            HaproxyRule.chooseRule(ended, settings, servers);
-            servers.forEach(server -> addNode(ended, server, settings.http));
+            pools.add(finished);
+            settings.reportUnused(finished);
+            HaproxyRule.chooseRule(finished, settings, servers);
+            servers.forEach(server -> addNode(finished, server, settings.http));
             if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {
-                ended.warn(
+                finished.warn(
                         settings.cookie.place(),
-                        "cookie was left out: a request that has it goes to its server, whatever the hash");
+                        "cookie was left out: a request with the cookie goes to that cookie's server,"
+                                + " regardless of the hash");
             }
         }
 
         private static void addNode(Pool pool, HaproxyServer server, boolean http) {
-            if (pool.isRefused()) {
+            if (pool.isUnsupported()) {
                 return;
             }
             ServerOptions options = server.options();
@@ -307,18 +310,21 @@ final class HaproxyImporter {
             if (options.id != null) {
                 node = node.withAttribute("serverId", Long.toString(options.id.integer("id", 1, Integer.MAX_VALUE)));
             }
-            pool.node(server.place(), keyed(pool, server, node));
+            pool.addNode(server.place(), withHashKey(pool, server, node));
         }
 
-        /** The address as a router reads it. A backend in mode http has no Redis servers. */
+        /**
+         * Converts a server's address to the router's syntax. An HTTP backend is not Redis, so it never gets
+         * {@code rediss://}.
+         */
         private static String address(HaproxyServer server, boolean http) {
             String address = HostAndPort.bracketed(
                     FAMILY.matcher(server.address().text()).replaceFirst(""));
             return server.options().tls && !http ? "rediss://" + address : address;
         }
 
-        /** The node with what its points are made from. */
-        private static Node keyed(Pool pool, HaproxyServer server, Node node) {
+        /** Adds the attribute that the server's {@code hash-key} option hashes. */
+        private static Node withHashKey(Pool pool, HaproxyServer server, Node node) {
             Word key = server.options().hashKey;
             if (key == null || key.text().startsWith("id")) {
                 return node;
@@ -328,36 +334,35 @@ final class HaproxyImporter {
             if (key.is("guid") && guid != null) {
                 return server.place().check(() -> node.withAttribute("guid", guid.text()));
             }
-            boolean port = key.is("addr-port");
-            if (!key.is("guid") && address.matches() && (!port || address.group(2) != null)) {
+            boolean needsPort = key.is("addr-port");
+            if (!key.is("guid") && address.matches() && (!needsPort || address.group(2) != null)) {
                 String octets = address.group(1);
                 return node.withAttribute(
                         "server", address.group(2) == null ? octets : octets + ":" + address.group(2));
             }
-            pool.refuse(
+            pool.markUnsupported(
                     key.place(),
                     "hash-key " + key.text() + " needs "
-                            + (key.is("guid") ? "a guid" : port ? "an IPv4 address and a port" : "an IPv4 address")
-                            + " of server " + Wording.quoted(server.name()));
+                            + (key.is("guid") ? "a guid" : needsPort ? "an IPv4 address and a port" : "an IPv4 address")
+                            + " for server " + Formatting.quoted(server.name()));
             return node;
         }
 
         private static long weight(Pool pool, HaproxyServer server) {
             ServerOptions options = server.options();
             if (options.agent != null) {
-                pool.warn(
-                        options.agent.place(),
-                        "agent-check was left out: the agent may give the server another weight");
+                pool.warn(options.agent.place(), "agent-check was left out: the agent may change the server's weight");
             }
-            String name = Wording.quoted(server.name());
+            String name = Formatting.quoted(server.name());
             if (options.backup) {
                 pool.note(
                         server.place(),
-                        "backup server " + name + " weighs 0 here: it gets keys only while no other is up");
+                        "backup server " + name
+                                + " is imported with weight 0: it receives keys only while all other servers are down");
                 return 0;
             }
             if (options.disabled) {
-                pool.note(server.place(), "server " + name + " weighs 0 here: it is disabled");
+                pool.note(server.place(), "server " + name + " is imported with weight 0: it is disabled");
                 return 0;
             }
             return options.weight;

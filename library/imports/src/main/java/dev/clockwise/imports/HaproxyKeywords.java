@@ -1,63 +1,72 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The keywords of HAProxy that move keys and that a topology cannot express. All others are listed in one note. */
+/**
+ * Classifies HAProxy directives that are not imported. Each one that may affect key placement gets a warning; the rest
+ * are listed in a single note.
+ */
 final class HaproxyKeywords {
 
-    private static final Pattern HEADER = Pattern.compile("(?:add|del|replace|set)-(?:header|value).*|replace-value");
-    private static final Pattern PATH = Pattern.compile("normalize-uri|(?:replace|set)-(?:path|pathq|uri)|set-query");
-    private static final Pattern ANY = Pattern.compile("do-.*|lua\\..*|send-spoe-group|(?:un)?set-var.*");
+    private static final Pattern HEADER_ACTION =
+            Pattern.compile("(?:add|del|replace|set)-(?:header|value).*|replace-value");
+    private static final Pattern PATH_ACTION =
+            Pattern.compile("normalize-uri|(?:replace|set)-(?:path|pathq|uri)|set-query");
+    private static final Pattern ARBITRARY_ACTION = Pattern.compile("do-.*|lua\\..*|send-spoe-group|(?:un)?set-var.*");
 
-    /** Options of a server, and numbers, which start no line of a valid file. */
-    private static final Pattern WRAPPED = Pattern.compile("weight|backup|check|inter|rise|fall|[0-9].*");
+    /** Server options and numbers, which can start a line only if it was accidentally wrapped. */
+    private static final Pattern WRAPPED_LINE_START = Pattern.compile("weight|backup|check|inter|rise|fall|[0-9].*");
 
     private HaproxyKeywords() {}
 
-    /** Warns a pool of a line that is left out of it. */
+    /** Adds a warning or note to the pool for a line that is not imported. */
     static void report(Pool pool, List<Word> line, List<Word> balance) {
         Word first = line.get(0);
         String second = line.size() > 1 ? line.get(1).text().replaceFirst("\\(.*", "") : "";
-        Word both = new Word(first.text() + " " + second, first.place());
+        Word keyword = new Word(first.text() + " " + second, first.place());
         switch (first.text()) {
-            case "use-server" ->
-                warn(pool, first, "it sends some requests to a server by a condition, whatever the hash");
+            case "use-server" -> warn(pool, first, "it routes some requests by a condition, regardless of the hash");
             case "dispatch" -> warn(pool, first, "it sends requests to one address");
-            case "transparent" -> warn(pool, first, "it sends requests to the address that they were sent to");
-            case "stick" -> warn(pool, first, "requests that the table knows go to their server, whatever the hash");
-            case "appsession" -> warn(pool, first, "requests of a session go to its server, whatever the hash");
+            case "transparent" -> warn(pool, first, "it sends requests to their original destination address");
+            case "stick" ->
+                warn(
+                        pool,
+                        first,
+                        "requests found in the stick table go to their recorded server, regardless of the hash");
+            case "appsession" ->
+                warn(pool, first, "requests of a session go to that session's server, regardless of the hash");
             case "persist", "force-persist" ->
-                warn(pool, first, "requests that name their server go to it, whatever the hash");
-            case "load-server-state-from-file" -> warn(pool, first, "the state file may give servers other weights");
+                warn(pool, first, "requests that specify a server go to that server, regardless of the hash");
+            case "load-server-state-from-file" -> warn(pool, first, "the state file may change server weights");
             case "disabled" -> warn(pool, first, "HAProxy does not start this section");
             case "hash-preserve-affinity" -> {
                 if (second.equals("always")) {
                     pool.ignore(first);
                 } else {
-                    warn(pool, first, "a request for a server that is full goes to another");
+                    warn(pool, first, "HAProxy redirects requests from an overloaded server to another");
                 }
             }
             case "option" -> {
                 if (second.equals("transparent") || second.equals("http_proxy")) {
-                    warn(pool, both, "it sends requests to the address that they were sent to");
+                    warn(pool, keyword, "it sends requests to their original destination address");
                 } else {
-                    pool.ignore(both);
+                    pool.ignore(keyword);
                 }
             }
-            case "no" -> pool.ignore(both);
+            case "no" -> pool.ignore(keyword);
             case "filter" -> {
                 if (second.equals("spoe") || second.startsWith("lua.")) {
-                    warn(pool, both, "it may change what is hashed");
+                    warn(pool, keyword, "it may change what is hashed");
                 } else {
-                    pool.ignore(both);
+                    pool.ignore(keyword);
                 }
             }
-            case "http-request", "tcp-request" -> reportRule(pool, line, both, balance);
+            case "http-request", "tcp-request" -> reportRule(pool, line, keyword, balance);
             default -> {
-                if (WRAPPED.matcher(first.text()).matches()) {
+                if (WRAPPED_LINE_START.matcher(first.text()).matches()) {
                     warn(pool, first, "it seems to be the rest of a wrapped line; join it with the line above");
                 } else {
                     pool.ignore(first);
@@ -66,41 +75,43 @@ final class HaproxyKeywords {
         }
     }
 
-    private static void reportRule(Pool pool, List<Word> rule, Word words, List<Word> balance) {
-        boolean content = words.text().equals("tcp-request content")
-                || words.text().equals("tcp-request connection")
-                || words.text().equals("tcp-request session");
-        int at = content ? 2 : 1;
-        Word action = at < rule.size() ? rule.get(at) : words;
+    private static void reportRule(Pool pool, List<Word> rule, Word keyword, List<Word> balance) {
+        boolean hasPhase = keyword.text().equals("tcp-request content")
+                || keyword.text().equals("tcp-request connection")
+                || keyword.text().equals("tcp-request session");
+        int actionIndex = hasPhase ? 2 : 1;
+        Word action = actionIndex < rule.size() ? rule.get(actionIndex) : keyword;
         String name = action.text().replaceFirst("\\(.*", "");
-        String object = at + 1 < rule.size() ? rule.get(at + 1).text() : "";
-        Word shown = content ? new Word(words.text() + " " + name, words.place()) : words;
-        boolean matched = rule.stream().anyMatch(word -> word.is("-m"));
-        if (changesKeys(name, matched || name.endsWith("-bin") ? "%" : object, balance)) {
-            warn(pool, shown, "it may change what is hashed");
+        String argument =
+                actionIndex + 1 < rule.size() ? rule.get(actionIndex + 1).text() : "";
+        Word label = hasPhase ? new Word(keyword.text() + " " + name, keyword.place()) : keyword;
+        boolean usesMatcher = rule.stream().anyMatch(word -> word.is("-m"));
+        if (changesKeys(name, usesMatcher || name.endsWith("-bin") ? "%" : argument, balance)) {
+            warn(pool, label, "it may change what is hashed");
         } else {
-            pool.ignore(shown);
+            pool.ignore(label);
         }
     }
 
-    /** Whether an action may change what {@code balance} takes from a request. */
-    private static boolean changesKeys(String action, String object, List<Word> balance) {
+    /** Returns whether an action may change the part of a request that {@code balance} hashes. */
+    private static boolean changesKeys(String action, String argument, List<Word> balance) {
         String key = balance.size() > 1 ? balance.get(1).text().toLowerCase(Locale.ROOT) : "";
         boolean expression = key.startsWith("hash") || key.startsWith("log-hash");
-        if (HEADER.matcher(action).matches()) {
-            boolean literal = !object.contains("%");
+        if (HEADER_ACTION.matcher(action).matches()) {
+            boolean literal = !argument.contains("%");
             return expression
                     || (key.startsWith("hdr")
-                            && (!literal || key.equals("hdr(" + object.toLowerCase(Locale.ROOT) + ")")))
+                            && (!literal || key.equals("hdr(" + argument.toLowerCase(Locale.ROOT) + ")")))
                     || (key.startsWith("rdp-cookie") && !literal);
         }
-        if (PATH.matcher(action).matches()) {
+        if (PATH_ACTION.matcher(action).matches()) {
             return expression || key.startsWith("uri") || key.startsWith("url_param");
         }
-        return ANY.matcher(action).matches() && (expression || action.startsWith("lua") || action.startsWith("send-"));
+        return ARBITRARY_ACTION.matcher(action).matches()
+                && (expression || action.startsWith("lua") || action.startsWith("send-"));
     }
 
-    private static void warn(Pool pool, Word word, String why) {
-        pool.warn(word.place(), Wording.brief(word.text()) + " was left out: " + why);
+    private static void warn(Pool pool, Word word, String effect) {
+        pool.warn(word.place(), Formatting.abbreviate(word.text()) + " was left out: " + effect);
     }
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a section of HAProxy says of placement; a section begins with what its defaults say. Not thread-safe.
- */
+/** The placement-related settings of an HAProxy section, initialized from its defaults section. Not thread-safe. */
 final class HaproxySettings {
 
-    /** A free name follows these options of a server. So {@code track backup} does not make a backup server. */
-    private static final Set<String> BEFORE_A_NAME = Set.of(
+    /**
+     * Server options followed by an arbitrary name, which must be skipped so that {@code track backup} is not read as
+     * the {@code backup} option.
+     */
+    private static final Set<String> OPTIONS_WITH_NAME = Set.of(
             "addr",
             "agent-addr",
             "agent-send",
@@ -27,67 +28,66 @@ final class HaproxySettings {
             "track",
             "verifyhost");
 
-    /** Words that the topology says. */
-    private static final Set<String> TAKEN =
+    private static final Set<String> IMPORTED_OPTIONS =
             Set.of("weight", "id", "guid", "hash-key", "backup", "no-backup", "disabled", "enabled", "no-disabled");
 
-    /** The words of the balance line; empty where there is none. */
+    /** The words of the {@code balance} line, or empty if there is none. */
     List<Word> balance = List.of();
 
-    /** The words of the hash-type line; empty where there is none. */
+    /** The words of the {@code hash-type} line, or empty if there is none. */
     List<Word> hashType = List.of();
 
-    /** The factor of bounded loads; null where there is none. */
+    /** The {@code hash-balance-factor}, or null if there is none. */
     @Nullable
     Word balanceFactor;
 
-    /** The cookie that binds sessions; null where there is none. */
+    /** The {@code cookie} directive for session affinity, or null if there is none. */
     @Nullable
     Word cookie;
 
     /** Whether the mode is http. */
     boolean http;
 
-    /** What holds for servers that do not say otherwise. */
-    ServerOptions server = new ServerOptions();
+    /** The options from {@code default-server}. */
+    ServerOptions serverDefaults = new ServerOptions();
 
-    /** What was left out of the section and of its defaults. */
-    private final List<Consumer<Pool>> leftOut = new ArrayList<>();
+    /** Remarks to add to each pool that uses these settings. */
+    private final List<Consumer<Pool>> deferredRemarks = new ArrayList<>();
 
-    /** Lines of which nothing is in the topology. */
-    private final List<List<Word>> lines = new ArrayList<>();
+    /** Lines that are not imported. */
+    private final List<List<Word>> unusedLines = new ArrayList<>();
 
     HaproxySettings() {}
 
-    /** A copy to go on with. */
+    /** Creates a copy. */
     HaproxySettings(HaproxySettings other) {
         balance = other.balance;
         hashType = other.hashType;
         balanceFactor = other.balanceFactor;
         cookie = other.cookie;
         http = other.http;
-        server = new ServerOptions(other.server);
-        leftOut.addAll(other.leftOut);
-        lines.addAll(other.lines);
+        serverDefaults = new ServerOptions(other.serverDefaults);
+        deferredRemarks.addAll(other.deferredRemarks);
+        unusedLines.addAll(other.unusedLines);
     }
 
-    /** Keeps a remark for every pool that uses this section. */
-    void leaveOut(Consumer<Pool> telling) {
-        leftOut.add(telling);
+    /** Records a remark for every pool that uses these settings. */
+    void recordUnused(Consumer<Pool> remark) {
+        deferredRemarks.add(remark);
     }
 
-    /** A line was left out. */
-    void leaveOut(List<Word> line) {
-        lines.add(line);
+    /** Records a line that is not imported. */
+    void recordUnused(List<Word> line) {
+        unusedLines.add(line);
     }
 
-    /** Reports a pool all that was left out. */
-    void reportLeftOut(Pool pool) {
-        leftOut.forEach(telling -> telling.accept(pool));
-        lines.forEach(line -> HaproxyKeywords.report(pool, line, balance));
+    /** Adds remarks to the pool for everything that was not imported. */
+    void reportUnused(Pool pool) {
+        deferredRemarks.forEach(remark -> remark.accept(pool));
+        unusedLines.forEach(line -> HaproxyKeywords.report(pool, line, balance));
     }
 
-    /** What stands after the address of a server, or in default-server. */
+    /** The options of a {@code server} or {@code default-server} line. */
     static final class ServerOptions {
 
         long weight = 1;
@@ -120,14 +120,14 @@ final class HaproxySettings {
             agent = other.agent;
         }
 
-        /** Reads the options that move keys, and notes the line of all others. */
-        void take(List<Word> words, HaproxySettings section) {
-            Map<String, Word> given = new HashMap<>();
+        /** Parses the options that affect placement, and records a remark for all others. */
+        void parse(List<Word> words, HaproxySettings section) {
+            Map<String, Word> seen = new HashMap<>();
             for (int i = 0; i < words.size(); i++) {
                 Word word = words.get(i);
-                Word before = given.put(word.text(), word);
-                if (before != null && TAKEN.contains(word.text())) {
-                    section.leaveOut(pool -> pool.overridden(word, before));
+                Word previous = seen.put(word.text(), word);
+                if (previous != null && IMPORTED_OPTIONS.contains(word.text())) {
+                    section.recordUnused(pool -> pool.noteOverridden(word, previous));
                 }
                 switch (word.text()) {
                     case "weight" -> weight = value(words, ++i).integer("weight", 0, 256);
@@ -142,13 +142,13 @@ final class HaproxySettings {
                     default -> {
                         cookie |= word.is("cookie");
                         tls = word.is("ssl") || (tls && !word.is("no-ssl"));
-                        i += BEFORE_A_NAME.contains(word.text()) ? 1 : 0;
-                        // The word is not shown: it may be the value of an option, and secret.
-                        section.leaveOut(pool -> {
+                        i += OPTIONS_WITH_NAME.contains(word.text()) ? 1 : 0;
+                        // Do not quote the word: it may be a secret option value.
+                        section.recordUnused(pool -> {
                             if (Word.isAscii(word.text())) {
-                                pool.ignore(word.place(), "other options of servers");
+                                pool.ignore(word.place(), "other server options");
                             } else {
-                                pool.unknown(word.place(), "an option with a character beyond ASCII");
+                                pool.warnUnknown(word.place(), "an option with a non-ASCII character");
                             }
                         });
                     }
@@ -159,8 +159,8 @@ final class HaproxySettings {
         private static Word value(List<Word> words, int index) {
             if (index >= words.size()) {
                 throw words.get(index - 1)
-                        .error(Wording.quoted(words.get(index - 1).text())
-                                + " must stand before a value (was the end of the line)");
+                        .error(Formatting.quoted(words.get(index - 1).text())
+                                + " must be followed by a value (was the end of the line)");
             }
             return words.get(index);
         }

@@ -1,14 +1,17 @@
 package dev.clockwise.imports;
 
-/** Spells addresses as routers read them. */
+/** Converts addresses to the syntax that the router accepts. */
 final class HostAndPort {
 
     private HostAndPort() {}
 
-    /** An address whose port follows the last colon, with an IPv6 host in brackets. A path stays as it is. */
+    /**
+     * Puts an IPv6 host in brackets, assuming that the port follows the last colon. Other addresses and paths are
+     * unchanged.
+     */
     static String bracketed(String address) {
         int colon = address.lastIndexOf(':');
-        boolean bare = colon > address.indexOf(':') && !address.contains("[") && !address.contains("/");
-        return bare ? "[" + address.substring(0, colon) + "]" + address.substring(colon) : address;
+        boolean isBareIpv6 = colon > address.indexOf(':') && !address.contains("[") && !address.contains("/");
+        return isBareIpv6 ? "[" + address.substring(0, colon) + "]" + address.substring(colon) : address;
     }
 }

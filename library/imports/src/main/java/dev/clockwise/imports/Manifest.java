@@ -6,7 +6,7 @@ import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,29 +16,30 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * YAML or JSON that holds configurations as text: a Kubernetes ConfigMap, the output of Helm, or its values. For one use.
+ * Extracts configurations embedded as strings in a Kubernetes ConfigMap, Helm output or a Helm values file. Single-use.
  */
 final class Manifest {
 
     /**
-     * A configuration in a manifest.
+     * A configuration embedded in a manifest.
      *
-     * @param name the object and the key that hold it
-     * @param text its text alone
-     * @param placed makes its text with the line numbers for messages, which takes memory for each line before it
-     * @param inPlace whether its lines have the numbers that they have in the file
-     * @param related another entry with settings that may decide the owners of this one
+     * @param name the object name and key
+     * @param text the extracted text
+     * @param positionedText supplies the text with line numbers suitable for messages; lazy because it is padded with
+     *     all preceding lines
+     * @param keepsLineNumbers whether those line numbers match the manifest file
+     * @param related another entry whose settings may affect this one's placement
      */
     record Entry(
             String name,
             Place place,
-            Source text,
-            Supplier<Source> placed,
-            boolean inPlace,
+            ConfigText text,
+            Supplier<ConfigText> positionedText,
+            boolean keepsLineNumbers,
             Optional<String> related) {}
 
-    /** Settings that decide owners, and that may stand in another file than the servers. */
-    private static final Map<Format, Pattern> SHARED = Map.of(
+    /** Settings that affect placement and may be in a different entry than the servers. */
+    private static final Map<Format, Pattern> SHARED_SETTINGS = Map.of(
             Format.HAPROXY, Pattern.compile("(?m)^[ \\t]*+defaults\\b"),
             Format.ENVOY, Pattern.compile("redis_proxy"));
 
@@ -46,43 +47,45 @@ final class Manifest {
 
     private static final Pattern API_VERSION =
             Pattern.compile("[\\s-]*+apiVersion:.*|\\s*+(\\{.*)?\"apiVersion\"\\s*:.*");
-    private static final Pattern HOLDER = Pattern.compile("\\bkind\"?:\\s*[\"']?(ConfigMap|Secret)\\b");
-    private static final Pattern BLOCK = Pattern.compile("[^#]*:[ \\t]+\\|[-+\\d]{0,2}[ \\t]*(#.*)?");
+    private static final Pattern DATA_KIND = Pattern.compile("\\bkind\"?:\\s*[\"']?(ConfigMap|Secret)\\b");
+    private static final Pattern BLOCK_SCALAR = Pattern.compile("[^#]*:[ \\t]+\\|[-+\\d]{0,2}[ \\t]*(#.*)?");
     private static final Pattern END_OF_DOCUMENT = Pattern.compile("(---|\\.\\.\\.|NOTES:)([ \\t]+(#.*)?)?");
 
-    /** Envoy has texts of its own, such as Lua code. */
+    /** Identifies an Envoy configuration, whose block scalars (such as Lua code) are not embedded configurations. */
     private static final Pattern ENVOY = Pattern.compile("(static_resources|staticResources|clusters):.*");
 
-    private final Source source;
+    private final ConfigText source;
     private final List<Entry> entries = new ArrayList<>();
-    private final List<String> others = new ArrayList<>();
-    private final Map<Format, String> holdersOfShared = new HashMap<>();
+    private final List<String> unrecognizedNames = new ArrayList<>();
+    private final Map<Format, String> sharedSettingEntries = new HashMap<>();
 
-    private Manifest(Source source) {
+    private Manifest(ConfigText source) {
         this.source = source;
     }
 
     /**
-     * The configurations that a text holds; none if it is no manifest.
+     * Returns the configurations embedded in the text, or an empty list if it is not a manifest.
      *
-     * @throws DocumentException if it is a manifest of Kubernetes that is malformed or holds no known configuration
+     * @throws DocumentException if it is a Kubernetes manifest that is malformed or contains no known configuration
      */
-    static List<Entry> entries(Source source) {
+    static List<Entry> entries(ConfigText source) {
         if (source.hasLine(API_VERSION)) {
-            return new Manifest(source).ofKubernetes();
+            return new Manifest(source).readKubernetes();
         }
-        return source.hasLine(BLOCK) && !source.hasLine(ENVOY) ? new Manifest(source).ofValues() : List.of();
+        return source.hasLine(BLOCK_SCALAR) && !source.hasLine(ENVOY)
+                ? new Manifest(source).readHelmValues()
+                : List.of();
     }
 
-    private List<Entry> ofKubernetes() {
+    private List<Entry> readKubernetes() {
         List<String> lines = source.lines();
         int documents = 0;
         for (int start = 0, end = 0; end <= lines.size(); end++) {
             if (end == lines.size() || END_OF_DOCUMENT.matcher(lines.get(end)).matches()) {
                 List<String> part = lines.subList(start, end);
-                if (part.stream().anyMatch(line -> HOLDER.matcher(line).find())) {
-                    requireFew(++documents, "ConfigMaps");
-                    Source document = source.partFrom(start + 1, part);
+                if (part.stream().anyMatch(line -> DATA_KIND.matcher(line).find())) {
+                    checkCount(++documents, "ConfigMaps");
+                    ConfigText document = source.partFrom(start + 1, part);
                     readObject(document.isJson() ? document.json() : document.yaml());
                 }
                 start = end + 1;
@@ -92,9 +95,10 @@ final class Manifest {
             throw new DocumentException(
                     source.name(),
                     "is a Kubernetes manifest, but "
-                            + (others.isEmpty()
-                                    ? "has no ConfigMap with data: import the ConfigMap that holds the configuration"
-                                    : "none of its entries has a known format (" + Wording.list(others, 8)
+                            + (unrecognizedNames.isEmpty()
+                                    ? "has no ConfigMap with data: import the ConfigMap that contains the"
+                                            + " configuration"
+                                    : "none of its entries has a known format (" + Formatting.list(unrecognizedNames, 8)
                                             + "): import the one with the servers; decode the data of a Secret from base64 first"));
         }
         return entries.stream().map(this::withRelated).toList();
@@ -105,7 +109,7 @@ final class Manifest {
         if (object.find("items") instanceof Sequence list) {
             list.items().forEach(this::readObject);
         }
-        Word name = Fields.word(Fields.mapping(object, "metadata"), "name");
+        Word name = ConfigFields.word(ConfigFields.mapping(object, "metadata"), "name");
         for (String field : List.of("data", "stringData", "binaryData")) {
             if (object.find(field) instanceof Mapping data) {
                 readTexts(name == null ? "" : name.text() + "/", data, false);
@@ -113,7 +117,7 @@ final class Manifest {
         }
     }
 
-    private List<Entry> ofValues() {
+    private List<Entry> readHelmValues() {
         Value root;
         try {
             root = source.yaml();
@@ -137,50 +141,60 @@ final class Manifest {
     }
 
     private void readText(String name, Place place, Scalar text) {
-        Source alone = source.part(source.name() + " (entry " + Wording.brief(name) + ")", text.text());
-        SHARED.forEach((format, setting) -> {
-            if (setting.matcher(alone.text()).find()) {
-                holdersOfShared.putIfAbsent(format, name);
+        ConfigText extracted = source.part(source.name() + " (entry " + Formatting.abbreviate(name) + ")", text.text());
+        SHARED_SETTINGS.forEach((format, setting) -> {
+            if (setting.matcher(extracted.text()).find()) {
+                sharedSettingEntries.putIfAbsent(format, name);
             }
         });
-        if (Format.of(alone).isEmpty()) {
-            others.add(Wording.brief(name));
+        if (Format.of(extracted).isEmpty()) {
+            unrecognizedNames.add(Formatting.abbreviate(name));
             return;
         }
-        requireFew(entries.size() + 1, "configurations");
+        checkCount(entries.size() + 1, "configurations");
         boolean block = isBlock(text);
         entries.add(new Entry(
-                name, place, alone, () -> block ? inPlace(text, alone.lines()) : alone, block, Optional.empty()));
+                name,
+                place,
+                extracted,
+                () -> block ? atOriginalLines(text, extracted.lines()) : extracted,
+                block,
+                Optional.empty()));
     }
 
     private Entry withRelated(Entry entry) {
         Optional<Format> format = Format.of(entry.text);
-        Optional<String> related = format.map(SHARED::get)
+        Optional<String> related = format.map(SHARED_SETTINGS::get)
                 .filter(setting -> !setting.matcher(entry.text.text()).find())
-                .flatMap(missing -> format.map(holdersOfShared::get));
-        return new Entry(entry.name, entry.place, entry.text, entry.placed, entry.inPlace, related);
+                .flatMap(missing -> format.map(sharedSettingEntries::get));
+        return new Entry(entry.name, entry.place, entry.text, entry.positionedText, entry.keepsLineNumbers, related);
     }
 
-    /** Whether it is written line by line after a {@code |}. */
+    /** Returns whether the value is a YAML block scalar, introduced by {@code |}. */
     private boolean isBlock(Scalar text) {
         return text.quoted()
-                && BLOCK.matcher(source.lines().get(text.place().line() - 1)).matches();
+                && BLOCK_SCALAR
+                        .matcher(source.lines().get(text.place().line() - 1))
+                        .matches();
     }
 
-    /** The lines of a block with their indentation, but without a start of YAML, which must not be indented. */
-    private Source inPlace(Scalar block, List<String> lines) {
-        int head = block.place().line();
-        List<String> indented = new ArrayList<>(source.lines().subList(head, head + lines.size()));
+    /**
+     * Returns a block scalar at its original lines and indentation. Any {@code ---} marker is removed, since it is
+     * invalid when indented.
+     */
+    private ConfigText atOriginalLines(Scalar block, List<String> lines) {
+        int headerLine = block.place().line();
+        List<String> indented = new ArrayList<>(source.lines().subList(headerLine, headerLine + lines.size()));
         indented.replaceAll(line -> line.strip().equals("---") ? "" : line);
-        return source.partFrom(head + 1, indented);
+        return source.partFrom(headerLine + 1, indented);
     }
 
-    private void requireFew(int count, String what) {
+    private void checkCount(int count, String noun) {
         if (count > MAX_PARTS) {
             throw new DocumentException(
                     source.name(),
-                    "a manifest must hold at most " + MAX_PARTS + " " + what
-                            + " (held more): import only the one with the pool");
+                    "a manifest must contain at most " + MAX_PARTS + " " + noun
+                            + " (had more): import only the one with the pool");
         }
     }
 }

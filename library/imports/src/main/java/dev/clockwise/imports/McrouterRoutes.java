@@ -5,7 +5,7 @@ import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,33 +14,31 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The routes of mcrouter, as far as they say by which hash a pool gives its servers keys. Not thread-safe.
- */
+/** Scans mcrouter routes to find the hash settings that apply to each pool. Not thread-safe. */
 final class McrouterRoutes {
 
     /**
-     * A route that gives a pool's servers their keys.
+     * A route that hashes keys across a pool's servers.
      *
-     * @param function the hash function; null where none is named
-     * @param salt what is put after each key before it is hashed; null where nothing is
-     * @param weights those that the route gives; null where it gives none
-     * @param tags those that the route gives; null where it gives none
-     * @param unread the mappings whose other fields nothing was made of
+     * @param function the hash function, or null if unspecified
+     * @param salt the suffix appended to each key before hashing, or null
+     * @param weights the route's server weights, or null
+     * @param tags the route's server tags, or null
+     * @param mappings the mappings to check for fields that are not imported
      */
-    record Use(
+    record PoolUse(
             Place place,
             @Nullable Word function,
             @Nullable Word salt,
             @Nullable Value weights,
             @Nullable Value tags,
-            List<Mapping> unread) {
+            List<Mapping> mappings) {
 
-        Use(Place place, @Nullable Word function, List<Mapping> unread) {
-            this(place, function, null, null, null, unread);
+        PoolUse(Place place, @Nullable Word function, List<Mapping> mappings) {
+            this(place, function, null, null, null, mappings);
         }
 
-        private boolean agrees(Use other) {
+        private boolean hashesLike(PoolUse other) {
             return text(function).equals(text(other.function))
                     && text(salt).equals(text(other.salt))
                     && texts(weights).equals(texts(other.weights))
@@ -60,83 +58,88 @@ final class McrouterRoutes {
         }
     }
 
-    /** What a HashRoute hashes by unless it says otherwise; a PoolRoute asks its pool first. */
+    /** The default hash function of a HashRoute. A PoolRoute's default depends on its pool. */
     private static final String CH3 = "Ch3";
 
-    /** Fields of routes to a pool, and of their hashes, that are read. */
-    private static final Set<String> READ =
+    /** The route and hash fields that are imported. */
+    private static final Set<String> IMPORTED_FIELDS =
             Set.of("type", "pool", "hash", "children", "hashFunc", "salt", "weights", "tags", "name");
 
-    /** Fields of routes to a pool that place no key. */
-    private static final Set<String> HARMLESS = Set.of(
+    /** Route fields that do not affect placement. */
+    private static final Set<String> IGNORED_FIELDS = Set.of(
             "asynclog", "dynamicStats", "maxOutstanding", "priority", "rates", "shadowPolicy", "shadows", "slowWarmup");
 
     /** Routes that change a key before a pool hashes it. */
-    private static final List<String> CHANGE_KEYS = List.of("ModifyKeyRoute", "KeySplitRoute", "ShardSplitRoute");
+    private static final List<String> KEY_MODIFYING_ROUTES =
+            List.of("ModifyKeyRoute", "KeySplitRoute", "ShardSplitRoute");
 
-    private final Map<String, List<Use>> uses = new LinkedHashMap<>();
-    private final Map<Word, Mapping> inline = new LinkedHashMap<>();
-    private final Set<String> others = new LinkedHashSet<>();
-    private boolean routed;
+    private final Map<String, List<PoolUse>> uses = new LinkedHashMap<>();
+    private final Map<Word, Mapping> inlinePools = new LinkedHashMap<>();
+    private final Set<String> otherRouteTypes = new LinkedHashSet<>();
+    private boolean hasRoutes;
 
     /** Reads all routes of a configuration. */
     void read(Mapping root) {
         for (String name : List.of("route", "routes", "named_handles")) {
             Value tree = root.find(name);
             if (tree != null) {
-                routed = true;
+                hasRoutes = true;
                 visit(tree);
             }
         }
     }
 
-    /** Pools that are described in routes. */
-    Map<Word, Mapping> inline() {
-        return inline;
+    /** Returns the pools that are defined inside routes. */
+    Map<Word, Mapping> inlinePools() {
+        return inlinePools;
     }
 
-    /** The route that uses a pool by a hash; null, and the reason in the pool, where none does. */
+    /**
+     * Returns the first route that hashes across a pool. If no route does, marks the pool as unsupported and returns
+     * null.
+     */
     @Nullable
-    Use use(Pool pool, Word name) {
-        List<Use> found = uses.getOrDefault(name.text(), List.of());
-        if (!others.isEmpty()) {
+    PoolUse use(Pool pool, Word name) {
+        List<PoolUse> poolUses = uses.getOrDefault(name.text(), List.of());
+        if (!otherRouteTypes.isEmpty()) {
             pool.note(
                     name.place(),
-                    "routes around the pools were left out, which decide the pools that a request goes to: "
-                            + Wording.list(List.copyOf(others), 8));
+                    "routes that choose between pools were left out: "
+                            + Formatting.list(List.copyOf(otherRouteTypes), 8));
         }
-        CHANGE_KEYS.stream()
-                .filter(others::contains)
+        KEY_MODIFYING_ROUTES.stream()
+                .filter(otherRouteTypes::contains)
                 .forEach(route ->
                         pool.warn(name.place(), route + " was left out: it may change the key that is hashed"));
-        if (found.isEmpty()) {
-            if (routed) {
-                pool.refuse(name.place(), "no PoolRoute or HashRoute uses it");
+        if (poolUses.isEmpty()) {
+            if (hasRoutes) {
+                pool.markUnsupported(name.place(), "no PoolRoute or HashRoute uses it");
                 return null;
             }
-            pool.warn(
-                    name.place(),
-                    "no route is here to name the hash: the pool is taken to be used by a plain PoolRoute");
-            return new Use(name.place(), null, List.of());
+            pool.warn(name.place(), "the file has no route that specifies the hash: assuming a default PoolRoute");
+            return new PoolUse(name.place(), null, List.of());
         }
-        for (Use use : found) {
-            if (!use.agrees(found.get(0))) {
+        for (PoolUse use : poolUses) {
+            if (!use.hashesLike(poolUses.get(0))) {
                 pool.warn(
                         use.place,
-                        "the pool is used with another hash, salt, weights or tags here, which was left out");
+                        "this route was left out: it uses the pool with a different hash, salt, weights or tags");
             }
         }
-        found.get(0).unread.forEach(mapping -> leaveOut(pool, mapping, READ, HARMLESS));
-        return found.get(0);
+        poolUses.get(0).mappings.forEach(mapping -> reportUnusedFields(pool, mapping, IMPORTED_FIELDS, IGNORED_FIELDS));
+        return poolUses.get(0);
     }
 
-    /** Reports the fields that are not read: one note for the harmless ones, a warning for each other. */
-    static void leaveOut(Pool pool, Mapping mapping, Set<String> read, Set<String> harmless) {
-        for (Word name : Fields.unread(mapping, read)) {
-            if (harmless.contains(Fields.camel(name.text()))) {
+    /**
+     * Reports fields that are not imported: a single note for those known to be irrelevant, and a warning for each
+     * other field.
+     */
+    static void reportUnusedFields(Pool pool, Mapping mapping, Set<String> importedFields, Set<String> ignoredFields) {
+        for (Word name : ConfigFields.unusedFields(mapping, importedFields)) {
+            if (ignoredFields.contains(ConfigFields.toCamelCase(name.text()))) {
                 pool.ignore(name);
             } else {
-                pool.unknown(name);
+                pool.warnUnknown(name);
             }
         }
     }
@@ -153,21 +156,21 @@ final class McrouterRoutes {
         }
     }
 
-    /** {@code PoolRoute|name}, {@code HashRoute|Pool|name}, or such behind other routes. */
+    /** Parses the shorthand {@code PoolRoute|name} or {@code HashRoute|Pool|name}, possibly nested in other routes. */
     private void visitText(Word word) {
         String[] parts = word.text().split("\\|", -1);
         for (int i = 0; i < parts.length - 1; i++) {
             boolean last = i == parts.length - 2;
             if (parts[i].equals("PoolRoute") && last) {
-                add(parts[i + 1], new Use(word.place(), null, List.of()));
+                add(parts[i + 1], new PoolUse(word.place(), null, List.of()));
                 return;
             }
             if (parts[i].equals("HashRoute") && i == parts.length - 3 && parts[i + 1].equals("Pool")) {
-                add(parts[i + 2], new Use(word.place(), new Word(CH3, word.place()), List.of()));
+                add(parts[i + 2], new PoolUse(word.place(), new Word(CH3, word.place()), List.of()));
                 return;
             }
             if (parts[i].endsWith("Route")) {
-                others.add(parts[i]);
+                otherRouteTypes.add(parts[i]);
             }
         }
     }
@@ -181,16 +184,16 @@ final class McrouterRoutes {
         if (type != null && type.is("HashRoute")) {
             Value children = route.find("children");
             if (children instanceof Scalar scalar && scalar.text().startsWith("Pool|")) {
-                Use use = use(route, route);
+                PoolUse use = use(route, route);
                 Word function = use.function == null ? new Word(CH3, route.place()) : use.function;
                 add(
                         scalar.text().substring("Pool|".length()),
-                        new Use(use.place, function, use.salt, use.weights, use.tags, use.unread));
+                        new PoolUse(use.place, function, use.salt, use.weights, use.tags, use.mappings));
                 return;
             }
         }
         if (type != null) {
-            others.add(type.text());
+            otherRouteTypes.add(type.text());
         }
         route.fields().forEach((name, field) -> {
             if (!name.equals("type")) {
@@ -204,18 +207,18 @@ final class McrouterRoutes {
         if (pool == null) {
             throw route.place().error("a PoolRoute must have a pool (had none)");
         }
-        Word name = pool instanceof Mapping mapping ? named(mapping) : Word.of(pool, "pool");
+        Word name = pool instanceof Mapping mapping ? nameOf(mapping) : Word.of(pool, "pool");
         if (pool instanceof Mapping mapping && mapping.find("servers") != null) {
-            inline.put(name, mapping);
+            inlinePools.put(name, mapping);
         }
         Value hash = route.find("hash");
-        Use use = hash instanceof Scalar scalar
-                ? new Use(scalar.place(), Word.of(scalar), List.of(route))
-                : hash == null ? new Use(route.place(), null, List.of(route)) : use(route, hash.mapping("hash"));
+        PoolUse use = hash instanceof Scalar scalar
+                ? new PoolUse(scalar.place(), Word.of(scalar), List.of(route))
+                : hash == null ? new PoolUse(route.place(), null, List.of(route)) : use(route, hash.mapping("hash"));
         add(name.text(), use);
     }
 
-    private static Word named(Mapping pool) {
+    private static Word nameOf(Mapping pool) {
         Value name = pool.find("name");
         if (name == null) {
             throw pool.place().error("a pool in a route must have a name (had none)");
@@ -223,17 +226,17 @@ final class McrouterRoutes {
         return Word.of(name, "name");
     }
 
-    private static Use use(Mapping route, Mapping hash) {
-        return new Use(
+    private static PoolUse use(Mapping route, Mapping hash) {
+        return new PoolUse(
                 route.place(),
-                Fields.word(hash, "hash_func"),
-                Fields.word(hash, "salt"),
+                ConfigFields.word(hash, "hash_func"),
+                ConfigFields.word(hash, "salt"),
                 hash.find("weights"),
                 hash.find("tags"),
                 route.equals(hash) ? List.of(route) : List.of(route, hash));
     }
 
-    private void add(String pool, Use use) {
+    private void add(String pool, PoolUse use) {
         uses.computeIfAbsent(pool, unused -> new ArrayList<>()).add(use);
     }
 }

@@ -1,9 +1,9 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.Node;
-import dev.clockwise.imports.NginxStatements.End;
-import dev.clockwise.imports.NginxStatements.Statement;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.imports.NginxTokenizer.Statement;
+import dev.clockwise.imports.NginxTokenizer.Terminator;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,20 +15,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code upstream} blocks of nginx, in a whole configuration or a part of one. */
+/** Imports the {@code upstream} blocks of a complete or partial nginx configuration. */
 final class NginxImporter {
 
-    private static final Pattern TYPICAL =
+    private static final Pattern SIGNATURE =
             Pattern.compile("([^#]*[\\s;{}])?upstream([ \\t]+[^\\s;{]+[ \\t]*(\\{.*)?|[ \\t]*\\{.*)");
     private static final Pattern NUMERIC =
             Pattern.compile("(unix:.*|\\[.*]|[0-9.]+)(:\\d+)?", Pattern.CASE_INSENSITIVE);
 
-    /** Methods other than {@code hash}. */
-    private static final List<String> METHODS =
+    /** Load balancing methods other than {@code hash}. */
+    private static final List<String> OTHER_METHODS =
             List.of("ip_hash", "least_conn", "least_time", "random", "fair", "consistent_hash");
 
-    /** Settings that place no key. */
-    private static final Set<String> HARMLESS = Set.of(
+    /** Directives that do not affect placement. */
+    private static final Set<String> IGNORED_DIRECTIVES = Set.of(
             "keepalive",
             "keepalive_requests",
             "keepalive_time",
@@ -41,185 +41,192 @@ final class NginxImporter {
 
     private NginxImporter() {}
 
-    static boolean recognizes(Source source) {
-        return source.hasLine(TYPICAL);
+    static boolean recognizes(ConfigText source) {
+        return source.hasLine(SIGNATURE);
     }
 
-    static List<Pool> read(Source source) {
+    static List<Pool> read(ConfigText source) {
         List<Pool> pools = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        Deque<Statement> open = new ArrayDeque<>();
-        NginxStatements statements = new NginxStatements(source);
+        Deque<Statement> openBlocks = new ArrayDeque<>();
+        NginxTokenizer statements = new NginxTokenizer(source);
         for (Statement next = statements.next(); ; next = statements.next()) {
-            switch (next.end()) {
-                case FILE -> {
-                    if (!open.isEmpty()) {
+            switch (next.terminator()) {
+                case END_OF_FILE -> {
+                    if (!openBlocks.isEmpty()) {
                         throw next.place()
                                 .error("the block of "
-                                        + Wording.quoted(open.peek().name()) + " in line "
-                                        + open.peek().place().line() + " must end with } (was the end of the file)");
+                                        + Formatting.quoted(openBlocks.peek().name()) + " in line "
+                                        + openBlocks.peek().place().line()
+                                        + " must end with } (was the end of the file)");
                     }
                     return pools;
                 }
-                case CLOSES -> {
-                    if (open.poll() == null) {
+                case CLOSE_BRACE -> {
+                    if (openBlocks.poll() == null) {
                         throw next.place().error("a } must end a block (no block is open here)");
                     }
                 }
-                case OPENS -> {
+                case OPEN_BRACE -> {
                     if (next.name().equals("upstream")) {
-                        pools.add(upstream(statements, next, names, isStream(open)));
+                        pools.add(importUpstream(statements, next, names, isStream(openBlocks)));
                     } else {
                         requireNoUpstream(next);
-                        open.push(next);
+                        openBlocks.push(next);
                     }
                 }
-                case SIMPLE -> {}
+                case SEMICOLON -> {}
             }
         }
     }
 
-    /** A stray line above an upstream would make it a block of another name, and hide it. */
+    /**
+     * Detects an unterminated line before an upstream, which would otherwise hide it inside a block with another name.
+     */
     private static void requireNoUpstream(Statement block) {
         for (Word word : block.words()) {
             if (word.is("upstream") && word.place().line() > block.place().line()) {
                 throw block.place()
                         .error("a statement must end with ; or { (was upstream in line "
-                                + word.place().line() + ", after " + Wording.quoted(block.name())
+                                + word.place().line() + ", after " + Formatting.quoted(block.name())
                                 + "): end it, or remove the line");
             }
         }
     }
 
-    private static boolean isStream(Deque<Statement> open) {
-        return open.stream().anyMatch(statement -> statement.name().equals("stream"));
+    private static boolean isStream(Deque<Statement> openBlocks) {
+        return openBlocks.stream().anyMatch(statement -> statement.name().equals("stream"));
     }
 
-    private static Pool upstream(NginxStatements statements, Statement head, Set<String> names, boolean stream) {
-        if (head.words().size() != 2) {
-            throw head.place()
-                    .error("upstream must have one name (had " + (head.words().size() - 1)
+    private static Pool importUpstream(NginxTokenizer statements, Statement header, Set<String> names, boolean stream) {
+        if (header.words().size() != 2) {
+            throw header.place()
+                    .error("upstream must have one name (had " + (header.words().size() - 1)
                             + "): write it as in upstream backend { … }");
         }
-        Word name = head.words().get(1);
+        Word name = header.words().get(1);
         if (!names.add(name.text())) {
-            throw name.error("upstream " + Wording.quoted(name.text()) + " was given twice");
+            throw name.error("upstream " + Formatting.quoted(name.text()) + " was given twice");
         }
-        Pool pool = new Pool(name.text(), head.place());
+        Pool pool = new Pool(name.text(), header.place());
         @Nullable Statement method = null;
         List<Statement> servers = new ArrayList<>();
-        List<Statement> unread = new ArrayList<>();
-        for (Statement next = statements.next(); next.end() != End.CLOSES; next = statements.next()) {
-            if (next.end() != End.SIMPLE) {
+        List<Statement> unsupported = new ArrayList<>();
+        for (Statement next = statements.next();
+                next.terminator() != Terminator.CLOSE_BRACE;
+                next = statements.next()) {
+            if (next.terminator() != Terminator.SEMICOLON) {
                 throw next.place()
-                        .error("upstream " + Wording.quoted(name.text())
-                                + " must end with } and hold simple statements (was "
-                                + (next.end() == End.FILE
+                        .error("upstream " + Formatting.quoted(name.text())
+                                + " must end with } and contain only simple statements (was "
+                                + (next.terminator() == Terminator.END_OF_FILE
                                         ? "the end of the file"
-                                        : "the block " + Wording.quoted(next.name()))
+                                        : "the block " + Formatting.quoted(next.name()))
                                 + ")");
             }
-            if (next.name().equals("hash") || METHODS.contains(next.name())) {
+            if (next.name().equals("hash") || OTHER_METHODS.contains(next.name())) {
                 if (method != null) {
-                    pool.overridden(next.words().get(0), method.words().get(0));
+                    pool.noteOverridden(next.words().get(0), method.words().get(0));
                 }
                 method = next;
             } else if (next.name().equals("server")) {
                 servers.add(next);
             } else {
-                leaveOut(pool, next);
-                if (!HARMLESS.contains(next.name())) {
-                    unread.add(next);
+                reportUnused(pool, next);
+                if (!IGNORED_DIRECTIVES.contains(next.name())) {
+                    unsupported.add(next);
                 }
             }
         }
-        if (!unread.isEmpty() && (method == null || servers.isEmpty())) {
-            refuseIncomplete(pool, unread, servers.isEmpty() ? "servers" : "hash");
+        if (!unsupported.isEmpty() && (method == null || servers.isEmpty())) {
+            rejectIncomplete(pool, unsupported, servers.isEmpty() ? "servers" : "hash");
         }
-        boolean consistent = chooseRule(pool, head, method, stream);
+        boolean consistent = chooseRule(pool, header, method, stream);
         servers.forEach(server -> addServer(pool, server, consistent));
         if (!pool.hasNodes()) {
-            pool.refuse(
-                    head.place(),
-                    servers.isEmpty() ? "it has no servers" : "it has no servers but backups, which nginx refuses");
+            pool.markUnsupported(
+                    header.place(),
+                    servers.isEmpty() ? "it has no servers" : "it has only backup servers, which nginx rejects");
         }
         return pool;
     }
 
-    /** Refuses an upstream whose servers or hash may come from a statement that is not read. */
-    private static void refuseIncomplete(Pool pool, List<Statement> unread, String missing) {
-        Statement cause = unread.stream()
-                .filter(each -> each.name().equals("include") || each.name().equals("state"))
+    /** Marks an upstream as unsupported because its servers or hash may come from a directive that is not imported. */
+    private static void rejectIncomplete(Pool pool, List<Statement> unsupported, String missing) {
+        Statement cause = unsupported.stream()
+                .filter(statement ->
+                        statement.name().equals("include") || statement.name().equals("state"))
                 .findFirst()
-                .orElse(unread.get(0));
+                .orElse(unsupported.get(0));
         String reason = switch (cause.name()) {
-            case "include", "state" ->
-                "the file that " + cause.name() + " names is not read: put its lines in this place";
+            case "include", "state" -> "the file referenced by " + cause.name() + " is not read: paste its lines here";
             case "sticky" -> "sticky binds sessions, not keys";
             default ->
-                Wording.brief(cause.name()) + " is not read: it may be of a third-party module that chooses the"
-                        + " servers; only server and hash of nginx itself are imported";
+                Formatting.abbreviate(cause.name())
+                        + " is not imported: it may belong to a third-party module that chooses the servers; only"
+                        + " nginx's own server and hash directives are imported";
         };
-        pool.refuse(cause.place(), "it has no " + missing + " here, and " + reason);
+        pool.markUnsupported(cause.place(), "it has no " + missing + " in this file, and " + reason);
     }
 
-    private static void leaveOut(Pool pool, Statement statement) {
+    private static void reportUnused(Pool pool, Statement statement) {
         String name = statement.name();
         switch (name) {
-            case "include" -> pool.warn(statement.place(), "include was left out: the file that it names was not read");
-            case "state" ->
-                pool.warn(statement.place(), "state was left out: the servers are in the file that it names");
+            case "include" -> pool.warn(statement.place(), "include was left out: the referenced file was not read");
+            case "state" -> pool.warn(statement.place(), "state was left out: the servers are in the referenced file");
             case "sticky" ->
                 pool.warn(
                         statement.place(),
-                        "sticky was left out: a request that belongs to a session goes to its server, whatever the"
-                                + " hash");
+                        "sticky was left out: a request that belongs to a session goes to that session's"
+                                + " server, regardless of the hash");
             default -> {
-                if (HARMLESS.contains(name)) {
+                if (IGNORED_DIRECTIVES.contains(name)) {
                     pool.ignore(statement.words().get(0));
                 } else {
-                    pool.unknown(statement.words().get(0));
+                    pool.warnUnknown(statement.words().get(0));
                 }
             }
         }
     }
 
-    /** Whether keys are placed on a ring. */
-    private static boolean chooseRule(Pool pool, Statement head, @Nullable Statement method, boolean stream) {
+    /** Sets the pool's dialect and returns whether it uses consistent hashing. */
+    private static boolean chooseRule(Pool pool, Statement header, @Nullable Statement method, boolean stream) {
         if (method == null) {
-            pool.refuse(head.place(), "without hash, nginx goes round the servers, so no key has one");
+            pool.markUnsupported(header.place(), "without hash, nginx uses round robin, so keys have no fixed owner");
             return false;
         }
         if (method.name().equals("consistent_hash")) {
-            pool.refuse(
+            pool.markUnsupported(
                     method.place(),
-                    "consistent_hash is of Tengine or a third-party module, and no dialect has its ring:"
-                            + " only hash … and hash … consistent are imported");
+                    "consistent_hash belongs to Tengine or a third-party module, which no dialect"
+                            + " supports: only hash … and hash … consistent are imported");
             return false;
         }
         if (!method.name().equals("hash")) {
-            pool.refuse(
+            pool.markUnsupported(
                     method.place(),
-                    method.name() + " does not place keys by a hash of a text: only hash … and hash … consistent do");
+                    method.name() + " does not place keys by hashing a string: only hash … and hash … consistent do");
             return false;
         }
         List<Word> words = method.words();
         boolean consistent = words.size() == 3;
         if (words.size() < 2 || words.size() > 3) {
             throw method.place()
-                    .error("hash must have a key, and consistent where wanted (had " + (words.size() - 1) + " words)");
+                    .error("hash must have a key, optionally followed by consistent (had " + (words.size() - 1)
+                            + " arguments)");
         }
         if (consistent && !words.get(2).is("consistent")) {
-            throw words.get(2).isNot("the second word of hash", "consistent");
+            throw words.get(2).mismatch("the second argument of hash", "consistent");
         }
-        pool.dialect(consistent ? "nginx-consistent" : "nginx-hash");
+        pool.setDialect(consistent ? "nginx-consistent" : "nginx-hash");
         pool.note(
                 method.place(),
-                "a key here is the value of " + Wording.brief(words.get(1).text()));
+                "the key is the value of " + Formatting.abbreviate(words.get(1).text()));
         if (stream) {
             pool.warn(
                     method.place(),
-                    "this is nginx's stream module, which was not run: its source reads as that of the http module");
+                    "this dialect has not been tested against nginx's stream module, although its source"
+                            + " code matches the http module");
         }
         return consistent;
     }
@@ -233,65 +240,67 @@ final class NginxImporter {
         long weight = 1;
         boolean down = false;
         boolean backup = false;
-        Map<String, Word> given = new HashMap<>();
+        Map<String, Word> seenOptions = new HashMap<>();
         for (Word word : words.subList(2, words.size())) {
             String text = word.text();
             int equals = text.indexOf('=');
             String key = equals < 0 ? text : text.substring(0, equals);
-            Word before = given.put(key, word);
-            if (before != null) {
-                pool.overridden(word, before);
+            Word previous = seenOptions.put(key, word);
+            if (previous != null) {
+                pool.noteOverridden(word, previous);
             }
             switch (key) {
-                case "weight" -> weight = word.from(equals + 1).integer("weight", 1, 1_000_000);
+                case "weight" -> weight = word.substring(equals + 1).integer("weight", 1, 1_000_000);
                 case "down" -> down = true;
                 case "backup" -> backup = true;
                 case "drain" ->
                     pool.warn(
                             word.place(),
-                            "drain was left out: nginx gives " + Wording.quoted(server.text()) + " no more keys");
+                            "drain was left out: nginx sends " + Formatting.quoted(server.text()) + " no more keys");
                 case "resolve", "service" -> {}
                 case "max_conns", "max_fails", "fail_timeout", "route", "slow_start", "sid" ->
                     pool.ignore(word.place(), key);
                 default ->
-                    pool.unknown(word.place(), Wording.brief(key) + " of server " + Wording.quoted(server.text()));
+                    pool.warnUnknown(
+                            word.place(),
+                            Formatting.abbreviate(key) + " of server " + Formatting.quoted(server.text()));
             }
         }
         if (backup) {
             pool.note(
                     server.place(),
-                    "backup server " + Wording.quoted(server.text())
-                            + " was left out: nginx gives it no key by its hash");
+                    "backup server " + Formatting.quoted(server.text())
+                            + " was left out: nginx does not hash keys to it");
             return;
         }
-        reportDns(pool, server, given.keySet(), consistent);
-        if (pool.isRefused()) {
+        reportDns(pool, server, seenOptions.keySet(), consistent);
+        if (pool.isUnsupported()) {
             return;
         }
-        long weighs = weight;
-        Node node = server.place().check(() -> Node.of(server.text()).withWeight(weighs));
-        pool.node(server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(weighs)) : node);
+        long finalWeight = weight;
+        Node node = server.place().check(() -> Node.of(server.text()).withWeight(finalWeight));
+        pool.addNode(
+                server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(finalWeight)) : node);
     }
 
-    /** Reports where DNS, and not the file, decides which servers there are. */
+    /** Reports servers whose placement depends on DNS rather than on the file. */
     private static void reportDns(Pool pool, Word server, Set<String> options, boolean consistent) {
-        String name = Wording.quoted(server.text());
+        String name = Formatting.quoted(server.text());
         if (options.contains("service")) {
-            pool.refuse(
+            pool.markUnsupported(
                     server.place(),
                     "with service, its servers come from the SRV records of " + name
                             + " and are not in this file: write a server line for each record");
         } else if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
             pool.warn(
                     server.place(),
-                    "if " + name
-                            + " has several addresses, nginx counts it once for each; it is taken here to have one");
+                    "if " + name + " has several addresses, nginx counts it once for each; assuming that it has one");
         } else if (options.contains("resolve")
                 && !NUMERIC.matcher(server.text()).matches()) {
             pool.warn(
                     server.place(),
-                    "with resolve, " + name
-                            + " stands for all its addresses in DNS: it is one node here, and nginx goes round them");
+                    "with resolve, nginx uses round robin across all DNS addresses of " + name
+                            + ": it is imported as one node");
         }
     }
 }

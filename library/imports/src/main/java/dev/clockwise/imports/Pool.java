@@ -10,7 +10,7 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,27 +28,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of servers in a configuration, and the rule that gives them their keys. Not thread-safe.
+ * A group of servers in an imported configuration, together with the rule that distributes keys across them. Not
+ * thread-safe.
  */
 public final class Pool {
 
-    /** How many lines of a setting are named. */
-    private static final int MOST_LINES = 5;
+    /** The maximum number of line numbers listed in a remark. */
+    private static final int MAX_LISTED_LINES = 5;
 
     private record Parameter(Place place, String value) {}
 
     private final Place place;
     private final List<Remark> remarks = new ArrayList<>();
-    private final Map<String, SortedSet<Integer>> ignored = new TreeMap<>();
+    private final Map<String, SortedSet<Integer>> ignoredSettings = new TreeMap<>();
     private final Map<String, Parameter> parameters = new LinkedHashMap<>();
     private final Map<String, Node> nodes = new LinkedHashMap<>();
-    private final Map<String, Place> places = new HashMap<>();
-    private final SortedSet<Integer> skipped = new TreeSet<>();
+    private final Map<String, Place> nodeLocations = new HashMap<>();
+    private final SortedSet<Integer> skippedLines = new TreeSet<>();
     private String name;
     private String dialect = "";
     private @Nullable DocumentException refusal;
-    private @Nullable Topology built;
-    private @Nullable UnaryOperator<String> addresses;
+    private @Nullable Topology cachedTopology;
+    private @Nullable UnaryOperator<String> addressMapper;
     private String reason = "";
 
     Pool(String name, Place place) {
@@ -56,64 +57,65 @@ public final class Pool {
         this.place = place;
     }
 
-    // Importers fill the pool with these methods.
+    // Mutators used by importers.
 
-    /** Places by that dialect. */
-    void dialect(String name) {
+    void setDialect(String name) {
         dialect = name;
     }
 
-    /** Sets it apart from a pool of the same name in another configuration of the file. */
-    void rename(String distinct) {
-        name = distinct;
+    /** Renames the pool to distinguish it from another with the same name in the same file. */
+    void rename(String newName) {
+        name = newName;
     }
 
-    /** Where it begins. */
+    /** Returns the location at which the pool's definition starts. */
     Place place() {
         return place;
     }
 
-    /** Whether keys are placed by that dialect. */
     boolean hasDialect(String name) {
         return name.equals(dialect);
     }
 
-    /** Chooses a value of a parameter of the dialect. */
-    void parameter(String parameter, Word value) {
-        parameter(parameter, value.place(), value.text());
+    /** Sets a dialect parameter. */
+    void setParameter(String parameter, Word value) {
+        setParameter(parameter, value.place(), value.text());
     }
 
-    /** Chooses a value of a parameter of the dialect. */
-    void parameter(String parameter, Place at, String value) {
-        parameters.put(parameter, new Parameter(at, value));
+    /** Sets a dialect parameter. */
+    void setParameter(String parameter, Place location, String value) {
+        parameters.put(parameter, new Parameter(location, value));
     }
 
-    /** Adds a server at the end. A pool with two servers of one name has no topology. */
-    void node(Place at, Node node) {
+    /** Appends a server. A duplicate name makes the pool unsupported. */
+    void addNode(Place location, Node node) {
         if (nodes.putIfAbsent(node.id(), node) != null) {
-            refuse(at, "its servers must be distinct (" + Wording.quoted(node.id()) + " was given twice)");
+            markUnsupported(
+                    location, "its servers must be distinct (" + Formatting.quoted(node.id()) + " was given twice)");
         }
-        places.putIfAbsent(node.id(), at);
+        nodeLocations.putIfAbsent(node.id(), location);
     }
 
-    /** Visits each server with its place. */
+    /** Visits each server with its source location. */
     void forEachNode(BiConsumer<Node, Place> visitor) {
-        nodes.values().forEach(node -> visitor.accept(node, places.getOrDefault(node.id(), place)));
+        nodes.values().forEach(node -> visitor.accept(node, nodeLocations.getOrDefault(node.id(), place)));
     }
 
-    /** Makes the address of each node from its host and port. An address never decides an owner. */
-    void spellAddresses(UnaryOperator<String> spelling) {
-        addresses = spelling;
+    /**
+     * Sets the function that converts each server's host and port to a node address. Addresses do not affect placement.
+     */
+    void mapAddresses(UnaryOperator<String> mapper) {
+        addressMapper = mapper;
     }
 
-    /** Says in the addresses that the servers are not Redis, so that the router refuses them. */
+    /** Gives the nodes {@code memcached://} addresses, so that the router rejects them. */
     void markAsMemcached() {
-        spellAddresses(server -> "memcached://" + server);
+        mapAddresses(server -> "memcached://" + server);
         note(place, "this is a memcached pool: you can plan and check it, but clockwise up serves only Redis");
     }
 
-    /** Whether it is known to have no topology, so that more of its servers need not be read. */
-    boolean isRefused() {
+    /** Returns whether the pool cannot be converted to a topology, so its remaining servers need not be read. */
+    boolean isUnsupported() {
         return refusal != null;
     }
 
@@ -121,183 +123,194 @@ public final class Pool {
         return !nodes.isEmpty();
     }
 
-    /** Warns that keys may not be found where the running system has them. */
-    void warn(Place at, String text) {
-        remarks.add(new Remark(at.line(), true, text));
+    /** Adds a warning: the topology may place keys differently from the running system. */
+    void warn(Place location, String text) {
+        remarks.add(new Remark(location.line(), true, text));
     }
 
-    /** Says something that changes no owner. */
-    void note(Place at, String text) {
-        remarks.add(new Remark(at.line(), false, text));
+    /** Adds a note about something that does not affect placement. */
+    void note(Place location, String text) {
+        remarks.add(new Remark(location.line(), false, text));
     }
 
-    /** Lists a line in the note about lines around the configuration. */
-    void skip(int line) {
-        skipped.add(line);
+    /** Records a line that is not part of the configuration, such as a shell prompt. */
+    void skipLine(int line) {
+        skippedLines.add(line);
     }
 
-    /** Lists a setting in the note about ignored settings. */
+    /** Records a setting that is ignored because it does not affect placement. */
     void ignore(Word setting) {
         ignore(setting.place(), setting.text());
     }
 
-    /** The same. No system has a setting beyond ASCII, so such a name may hide one that moves keys. */
-    void ignore(Place at, String setting) {
+    /**
+     * Records an ignored setting. A non-ASCII name gets a warning instead, because it may be a corrupted setting that
+     * affects placement.
+     */
+    void ignore(Place location, String setting) {
         if (!Word.isAscii(setting)) {
-            warn(at, Wording.quoted(setting) + " was left out: it has a character beyond ASCII, so type it again");
+            warn(
+                    location,
+                    Formatting.quoted(setting) + " was left out: it contains a non-ASCII character, so retype it");
             return;
         }
-        ignored.computeIfAbsent(Wording.brief(setting), unused -> new TreeSet<>())
-                .add(at.line());
+        ignoredSettings
+                .computeIfAbsent(Formatting.abbreviate(setting), unused -> new TreeSet<>())
+                .add(location.line());
     }
 
-    /** Warns of an unknown setting, because it may move keys. */
-    void unknown(Word setting) {
-        unknown(setting.place(), Wording.brief(setting.text()));
+    /** Warns about an unknown setting, since it may affect placement. */
+    void warnUnknown(Word setting) {
+        warnUnknown(setting.place(), Formatting.abbreviate(setting.text()));
     }
 
-    /** The same, for a setting of several words. */
-    void unknown(Place at, String setting) {
-        warn(at, setting + " was left out: it is not known here whether it decides owners");
+    /** Warns about an unknown setting, given a description of it. */
+    void warnUnknown(Place location, String setting) {
+        warn(location, setting + " was left out: its effect on key placement is unknown");
     }
 
     /** Notes that a later setting replaces an earlier one. */
-    void overridden(Word by, Word setting) {
+    void noteOverridden(Word replacement, Word setting) {
         note(
                 setting.place(),
-                Wording.brief(setting.text()) + " was left out: the one in line "
-                        + by.place().line() + " takes its place");
+                Formatting.abbreviate(setting.text()) + " was left out: line "
+                        + replacement.place().line() + " overrides it");
     }
 
-    /** Says that the pool has no topology. The first reason counts. */
-    void refuse(Place at, String reason) {
+    /** Records that the pool cannot be converted to a topology. Only the first reason is kept. */
+    void markUnsupported(Place location, String reason) {
         if (refusal == null) {
-            refusal = at.error("pool " + Wording.quoted(name) + " has no topology: " + reason);
+            refusal = location.error("pool " + Formatting.quoted(name) + " has no topology: " + reason);
             this.reason = reason;
         }
     }
 
-    // Users read the pool with these methods.
+    // Public accessors.
 
-    /** Its name. */
+    /** Returns the pool's name. */
     public String name() {
         return name;
     }
 
-    /** The line where it begins. */
+    /** Returns the line on which the pool's definition starts. */
     public int line() {
         return place.line();
     }
 
-    /** Why it has no topology, for example because it does not hash keys. */
+    /**
+     * Returns the reason that the pool cannot be converted to a topology, such as not hashing keys, or empty if it can.
+     */
     public Optional<String> refusal() {
         return refusal == null ? Optional.empty() : Optional.of(reason);
     }
 
     /**
-     * What its topology leaves out, in the order of the lines. The last note lists all ignored settings.
+     * Returns notes and warnings about what the topology omits, in line order. A final note lists all ignored settings.
      *
-     * @throws DocumentException if its dialect cannot place its servers
+     * @throws DocumentException if the dialect cannot place the servers
      */
     public List<Remark> remarks() {
         if (refusal == null) {
-            Topology unused = topology(); // Placing the servers can add warnings.
+            Topology unused = topology(); // Building the topology can add warnings.
         }
         List<Remark> sorted = new ArrayList<>(new LinkedHashSet<>(remarks));
-        if (!skipped.isEmpty()) {
-            sorted.add(
-                    new Remark(skipped.first(), false, "skipped, as no part of the configuration: " + lines(skipped)));
+        if (!skippedLines.isEmpty()) {
+            sorted.add(new Remark(
+                    skippedLines.first(),
+                    false,
+                    "skipped, because not part of the configuration: " + formatLines(skippedLines)));
         }
         sorted.sort(Comparator.comparingInt(Remark::line));
-        if (!ignored.isEmpty()) {
-            String settings = ignored.entrySet().stream()
-                    .map(each -> each.getKey() + " (" + lines(each.getValue()) + ")")
+        if (!ignoredSettings.isEmpty()) {
+            String settings = ignoredSettings.entrySet().stream()
+                    .map(entry -> entry.getKey() + " (" + formatLines(entry.getValue()) + ")")
                     .collect(Collectors.joining(", "));
-            sorted.add(new Remark(line(), false, "left out, and not known to move keys: " + settings));
+            sorted.add(new Remark(line(), false, "left out, with no known effect on key placement: " + settings));
         }
         return List.copyOf(sorted);
     }
 
-    private static String lines(SortedSet<Integer> lines) {
+    private static String formatLines(SortedSet<Integer> lines) {
         return (lines.size() == 1 ? "line " : "lines ")
-                + Wording.list(lines.stream().map(String::valueOf).toList(), MOST_LINES);
+                + Formatting.list(lines.stream().map(String::valueOf).toList(), MAX_LISTED_LINES);
     }
 
     /**
-     * Its topology, at epoch 1.
+     * Returns the pool's topology, at epoch 1.
      *
-     * @throws DocumentException if it has none, or its dialect cannot place its servers
+     * @throws DocumentException if the pool {@linkplain #refusal cannot be converted} or the dialect cannot place its
+     *     servers
      */
     public Topology topology() {
         if (refusal != null) {
             throw refusal;
         }
-        if (built == null) {
-            built = build();
+        if (cachedTopology == null) {
+            cachedTopology = build();
         }
-        return built;
+        return cachedTopology;
     }
 
     private Topology build() {
-        Dialect found = Dialects.named(dialect).orElseThrow();
-        PlacementRule rule = rule(found);
-        Topology topology = place.check(() -> Topology.of(rule, listed(found)));
-        Placement placement = placed(topology);
+        Dialect resolved = Dialects.named(dialect).orElseThrow();
+        PlacementRule rule = buildRule(resolved);
+        Topology topology = place.check(() -> Topology.of(rule, orderedNodes(resolved)));
+        Placement placement = buildPlacement(topology);
         if (nodes.values().stream().noneMatch(Node::isActive)) {
-            warn(place, "no server of the pool weighs more than 0 here, so that no key has an owner");
+            warn(place, "all servers of the pool are imported with weight 0, so no key has an owner");
         } else {
             warnOfNarrowHash(placement);
         }
         return topology;
     }
 
-    /** The placement. If the rule refuses a server, the error names the line of that server. */
-    private Placement placed(Topology topology) {
+    /** Builds the placement, reporting a rejected server at its source line. */
+    private Placement buildPlacement(Topology topology) {
         try {
             topology.rule().check(topology);
             return Placement.of(topology);
         } catch (RefusedNodeException e) {
-            throw places.getOrDefault(e.id(), place).error(String.valueOf(e.getMessage()), e);
+            throw nodeLocations.getOrDefault(e.id(), place).error(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
             throw place.error(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private PlacementRule rule(Dialect found) {
+    private PlacementRule buildRule(Dialect resolved) {
         Map<String, String> values = new LinkedHashMap<>();
         parameters.forEach((parameter, chosen) -> values.put(parameter, chosen.value()));
         try {
-            return found.rule(values);
+            return resolved.rule(values);
         } catch (IllegalArgumentException e) {
-            Parameter blamed = parameters.get(found.blamed(values).orElse(""));
-            throw (blamed == null ? place : blamed.place()).error(String.valueOf(e.getMessage()), e);
+            Parameter offending = parameters.get(resolved.blamed(values).orElse(""));
+            throw (offending == null ? place : offending.place()).error(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** The servers with the attributes that the dialect asks for, among them the place in the list. */
-    private List<Node> listed(Dialect found) {
-        List<String> asked =
-                found.attributes().stream().map(Dialect.Attribute::name).toList();
+    /** Returns the nodes in list order, with only the attributes that the dialect uses. */
+    private List<Node> orderedNodes(Dialect resolved) {
+        List<String> usedAttributes =
+                resolved.attributes().stream().map(Dialect.Attribute::name).toList();
         List<Node> listed = new ArrayList<>();
         for (Node node : nodes.values()) {
             Node next = node.withAttribute(Listing.ORDER, Integer.toString(listed.size()));
             for (String attribute : next.attributes().keySet()) {
-                next = asked.contains(attribute) ? next : next.withAttribute(attribute, null);
+                next = usedAttributes.contains(attribute) ? next : next.withAttribute(attribute, null);
             }
             String server = node.address() == null ? node.id() : node.address();
-            listed.add(addresses == null ? next : next.withAddress(addresses.apply(server)));
+            listed.add(addressMapper == null ? next : next.withAddress(addressMapper.apply(server)));
         }
         return listed;
     }
 
     private void warnOfNarrowHash(Placement placement) {
-        NarrowHash.warning(placement).ifPresent(text -> {
+        NarrowHashCheck.warning(placement).ifPresent(text -> {
             Parameter hash = parameters.get("hash");
             warn(hash == null ? place : hash.place(), text);
         });
     }
 
-    /** What was read, for tests: the rule, then a server a line. */
+    /** Returns a dump for tests: the rule, then one server per line. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -1,22 +1,22 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 
 /**
- * Something about a configuration that its topology does not say.
+ * A note or warning about part of a configuration that the imported topology does not capture.
  *
- * @param line the line it stands in
- * @param isWarning whether keys may not be found where the running system has them
- * @param text what, and why
+ * @param line the line in the configuration
+ * @param isWarning whether the topology may place keys differently from the running system
+ * @param text the message
  */
 public record Remark(int line, boolean isWarning, String text) {
 
     /** Escapes the text, because parts of it come from the configuration. */
     public Remark {
-        text = Wording.plain(text);
+        text = Formatting.escape(text);
     }
 
-    /** {@code note: …} or {@code warning: …}, on one line. */
+    /** Returns {@code note: …} or {@code warning: …}, on one line. */
     @Override
     public String toString() {
         return (isWarning ? "warning: " : "note: ") + text;

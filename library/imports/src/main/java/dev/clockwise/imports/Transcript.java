@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A text as copied from a terminal, with its prompts and the messages of tools blanked out. Other lines keep their
- * numbers.
+ * Text copied from a terminal, with shell prompts and tool messages replaced by empty lines so that line numbers are
+ * preserved.
  *
- * @param skipped the numbers of the lines that were blanked out
+ * @param skipped the numbers of the replaced lines
  */
-record Transcript(Source source, List<Integer> skipped) {
+record Transcript(ConfigText source, List<Integer> skipped) {
 
-    /** How many characters of a line can belong to a prompt. */
-    private static final int MAX_PROMPT = 200;
+    private static final int MAX_PROMPT_LENGTH = 200;
 
     private static final String PROMPT = String.join(
             "|",
@@ -26,7 +25,7 @@ record Transcript(Source source, List<Integer> skipped) {
 
     private static final String MESSAGE = String.join(
             "|",
-            "PS [^>]+>|[A-Z]:\\\\[^>]*>", // prompts of Windows, which need no space after them
+            "PS [^>]+>|[A-Z]:\\\\[^>]*>", // Windows prompts, which have no trailing space
             "```",
             "(?i:warning|note|notice): +[^\\s{\\[&*#|>!]",
             "(?:WARN|INFO|DEBUG) +[\\[\\d]", // nodetool
@@ -37,13 +36,13 @@ record Transcript(Source source, List<Integer> skipped) {
 
     private static final Pattern START = Pattern.compile("(?:\\([\\w.-]+\\) )?(?:" + PROMPT + ")(?: |$)|" + MESSAGE);
 
-    static Transcript of(Source source) {
+    static Transcript of(ConfigText source) {
         List<String> lines = new ArrayList<>(source.lines());
         List<Integer> skipped = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (START.matcher(line)
-                    .region(0, Math.min(MAX_PROMPT, line.length()))
+                    .region(0, Math.min(MAX_PROMPT_LENGTH, line.length()))
                     .lookingAt()) {
                 lines.set(i, "");
                 skipped.add(i + 1);

@@ -4,11 +4,11 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Scalar;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A word of a configuration, without the quotes around it, and where it stands. */
+/** An unquoted token of a configuration, with its source location. */
 record Word(String text, Place place) {
 
     private static final Pattern INTEGER = Pattern.compile("[0-9]{1,18}");
@@ -17,12 +17,12 @@ record Word(String text, Place place) {
         return new Word(scalar.text(), scalar.place());
     }
 
-    /** A value of YAML or JSON as a word. Other systems do not care whether it has quotes. */
-    static Word of(Value value, String what) {
+    /** Converts a YAML or JSON scalar to a word. The imported systems treat quoted and unquoted values alike. */
+    static Word of(Value value, String label) {
         if (value instanceof Scalar scalar) {
             return of(scalar);
         }
-        throw value.isNot(what, "a single value", "");
+        throw value.isNot(label, "a single value", "");
     }
 
     static boolean isAscii(String text) {
@@ -37,37 +37,37 @@ record Word(String text, Place place) {
         return place.error(problem);
     }
 
-    /** The error that something else was expected here. */
-    DocumentException isNot(String what, String expected) {
-        return error(what + " must be " + expected + " (was " + Wording.quoted(text) + ")");
+    /** Creates an error of the form "LABEL must be EXPECTED (was TEXT)". */
+    DocumentException mismatch(String label, String expected) {
+        return error(label + " must be " + expected + " (was " + Formatting.quoted(text) + ")");
     }
 
-    /** The whole number that the word is. */
-    long integer(String what, long least, long most) {
+    /** Parses this word as an integer in the given inclusive range. */
+    long integer(String label, long min, long max) {
         if (INTEGER.matcher(text).matches()) {
             long value = Long.parseLong(text);
-            if (value >= least && value <= most) {
+            if (value >= min && value <= max) {
                 return value;
             }
         }
-        throw isNot(what, "an integer from " + least + " to " + most);
+        throw mismatch(label, "an integer from " + min + " to " + max);
     }
 
-    /** The word itself, where it is one of these. */
-    String oneOf(String what, List<String> words) {
-        if (!words.contains(text)) {
-            throw isNot(what, "one of " + String.join(", ", words));
+    /** Returns the text, which must be one of the allowed values. */
+    String oneOf(String label, List<String> allowed) {
+        if (!allowed.contains(text)) {
+            throw mismatch(label, "one of " + String.join(", ", allowed));
         }
         return text;
     }
 
-    /** This word without its first characters. */
-    Word from(int start) {
-        return part(start, text.length());
+    /** Returns the suffix from an index, with its location adjusted. */
+    Word substring(int start) {
+        return substring(start, text.length());
     }
 
-    /** A part of this word. */
-    Word part(int start, int end) {
+    /** Returns a substring, with its location adjusted. */
+    Word substring(int start, int end) {
         int column = place.column() + text.codePointCount(0, start);
         return new Word(text.substring(start, end), new Place(place.document(), place.line(), column));
     }

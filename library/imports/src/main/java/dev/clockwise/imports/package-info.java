@@ -1,11 +1,11 @@
 /**
- * Reads the configurations of other systems as topologies. Start at {@link Configuration}.
- * A configuration has {@link Pool}s. Each gives a topology, and {@link Remark}s about what was left out.
- * {@code ConfigurationReader} first unwraps a file: from a terminal ({@code Transcript}) or a ConfigMap ({@code Manifest}).
- * {@code NearMiss} names files that people supply by mistake.
- * Each system has one importer, such as {@code TwemproxyImporter}. Add a new one to {@link Format}.
- * An importer reads a {@code Source}, as lines of {@code Word}s or as a tree of YAML or JSON, and fills pools.
- * It only names the dialect. The rule that places keys is in module {@code dialects}.
+ * Imports other systems' configurations as topologies. Start with {@link Configuration}. A configuration contains
+ * {@link Pool}s, each of which provides a topology and {@link Remark}s about what was not imported.
+ *
+ * <p>{@code ConfigurationReader} first extracts the configuration from a terminal {@code Transcript} or Kubernetes
+ * {@code Manifest}, and {@code MistakenInput} diagnoses files supplied by mistake. Each system has an importer, such as
+ * {@code TwemproxyImporter}, registered in {@link Format}. An importer parses a {@code ConfigText} into pools and
+ * selects their dialect. The dialects themselves are implemented in the {@code dialects} module.
  */
 @NullMarked
 package dev.clockwise.imports;

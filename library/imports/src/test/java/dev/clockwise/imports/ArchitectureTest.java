@@ -33,7 +33,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void usersSeeFourTypes() {
+    void exposesExactlyFourPublicTypes() {
         assertThat(classes.stream()
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                         .map(JavaClass::getSimpleName))

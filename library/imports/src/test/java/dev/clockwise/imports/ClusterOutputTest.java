@@ -46,7 +46,7 @@ class ClusterOutputTest {
             ::1:7000                                     | [::1]:7000
             2001:db8::5:0@17000,,tls-port=7443           | rediss://[2001:db8::5]:7443
             """)
-    void anAddressReachesTheServer(String printed, String address) {
+    void importsConnectableAddress(String printed, String address) {
         Pool pool = Samples.pool(master(printed));
         assertThat(pool.topology().nodes()).extracting(Node::address).containsExactly(address);
         assertThat(Samples.warnings(pool)).isEmpty();
@@ -54,7 +54,7 @@ class ClusterOutputTest {
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1:0@17000, port", ":7000@17000, host"})
-    void anAddressThatReachesNothingIsAWarning(String printed, String missing) {
+    void warnsOfUnusableAddress(String printed, String missing) {
         Pool pool = Samples.pool(master(printed));
         assertThat(pool.topology().nodes().get(0).address()).isNull();
         assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("a master has no " + missing);
@@ -62,14 +62,14 @@ class ClusterOutputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"logout", "myhost% exit", "Connection to db closed."})
-    void aLineBehindTheWholeRingIsSkipped(String line) {
+    void skipsLineAfterCompleteRing(String line) {
         Pool pool = Samples.pool(RING + "\n" + line + "\n");
         assertThat(pool.topology()).isEqualTo(Samples.pool(RING).topology());
         assertThat(pool.remarks()).map(Remark::toString).anyMatch(remark -> remark.contains("skipped"));
     }
 
     @Test
-    void tokensThatWereCutAtTheEdgeOfAScreenAreAWarning() {
+    void warnsOfTruncatedTokens() {
         StringBuilder ring = new StringBuilder("Datacenter: north\nAddress Rack Status State Load Owns Token\n");
         for (int i = -8; i < 8; i++) {
             ring.append("192.0.2.1 r Up Normal 2 GiB ? ")
@@ -89,7 +89,7 @@ class ClusterOutputTest {
         assertThat(pool.topology().nodes().get(0).points()).hasSize(16_384);
         assertThat(pool.remarks())
                 .map(Remark::toString)
-                .containsExactly("note: skipped, as no part of the configuration: lines 1, 2, 4");
+                .containsExactly("note: skipped, because not part of the configuration: lines 1, 2, 4");
     }
 
     @ParameterizedTest
@@ -131,11 +131,11 @@ class ClusterOutputTest {
     }
 
     @Test
-    void aRingThatIsCutOrWrappedIsNotTakenAsWhole() {
+    void detectsTruncatedOrWrappedRing() {
         assertThat(Samples.warnings(Samples.pool(RING.substring(0, RING.indexOf("192.0.2.4")))))
                 .singleElement()
                 .asString()
-                .contains("the output is cut short");
+                .contains("the output is truncated");
         assertThatThrownBy(() -> Samples.read(RING.replace("-3000000000", "-3000000000\n")))
                 .hasMessageStartingWith("t:6:1: a row must");
     }

@@ -39,21 +39,21 @@ class ConfigurationTest {
     @Test
     void remarksAreCompleteBeforeTheTopologyIsAskedFor() {
         assertThat(Configuration.read(file).pool("pages").remarks())
-                .anyMatch(remark -> remark.text().startsWith("the hash of keys has 32,768 values"));
+                .anyMatch(remark -> remark.text().startsWith("the key hash has 32,768 values"));
     }
 
     @Test
-    void errorsSayWhatThereIs() {
+    void errorsDescribeWhatTheFileContains() {
         assertThatThrownBy(() -> Configuration.read(file).pool("x"))
                 .hasMessage(file + ": has no pool \"x\": it has sessions, pages");
         assertThatThrownBy(() -> Configuration.read(Path.of("../../examples/sessions.yaml")))
-                .hasMessageContaining("is a topology document already");
+                .hasMessageContaining("is already a topology document");
         assertThatThrownBy(() -> Configuration.read(Path.of("pom.xml")))
-                .hasMessageContaining("looks like none of the formats redis-nodes, ");
+                .hasMessageContaining("does not match any of the formats redis-nodes, ");
     }
 
     @Test
-    void theValueOfAnOptionOfHaproxyIsNeitherAKeywordNorShown() {
+    void haproxyOptionValueIsNeitherParsedAsKeywordNorPrinted() {
         String text = "backend b\n balance uri\n server a 10.0.0.1:80 track backup tcp-md5sig s3cret weight 3";
         Pool pool = Format.HAPROXY.read(Samples.ofText(text)).get(0);
         assertThat(pool.toString()).contains("a=3");

@@ -63,7 +63,7 @@ class EnvoyImportTest {
             cluster: kv, settings: { op_timeout: 1s, enable_hashtagging: true }               | enable_hashtagging of this
             route: { cluster: kv }                                                            | another filter uses
             """)
-    void whatADialectCannotSayIsAWarning(String filter, String warning) {
+    void warnsOfSettingsTheDialectCannotExpress(String filter, String warning) {
         assertThat(Samples.warnings(behind(CLUSTER, ALL_KEYS, filter)))
                 .singleElement()
                 .asString()
@@ -78,7 +78,7 @@ class EnvoyImportTest {
                 CLUSTER + "  health_checks: [ { custom_health_check: { name: envoy.health_checkers.redis } } ]\n")) {
             Pool pool = Samples.pool(cluster);
             assertThat(pool.toString()).startsWith("envoy-redis-maglev\n");
-            assertThat(Samples.warnings(pool)).singleElement().asString().contains("no listener here uses it");
+            assertThat(Samples.warnings(pool)).singleElement().asString().contains("no listener in this file uses it");
         }
         assertThat(Samples.warnings(Samples.pool("dynamic_resources: { lds_config: {} }\nclusters:\n" + CLUSTER)))
                 .singleElement()
@@ -87,7 +87,7 @@ class EnvoyImportTest {
     }
 
     @Test
-    void tlsReachesTheAddressesAndAPasswordDoesNot() {
+    void importsTlsButNotPassword() {
         Pool pool = behind(CLUSTER + """
                   transport_socket: { name: envoy.transport_sockets.tls }
                   typed_extension_protocol_options:

@@ -44,16 +44,16 @@ class FaultsTest {
 
     @ParameterizedTest
     @MethodSource("refused")
-    void isToldInOneLine(Refused refused) {
+    void malformedConfigurationGivesOneLineError(Refused refused) {
         Format importer = Format.named(refused.importer()).orElseThrow();
-        Source source = Samples.ofText(refused.text());
+        ConfigText source = Samples.ofText(refused.text());
         assertThatThrownBy(() -> importer.read(source).forEach(Pool::topology))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(refused.line());
     }
 
     @Test
-    void everyImporterRefusesSomething() {
+    void everyImporterHasAnErrorCase() {
         assertThat(refused())
                 .extracting(Refused::importer)
                 .containsAll(
@@ -61,7 +61,7 @@ class FaultsTest {
     }
 
     @Test
-    void whatIsNoTextIsRefusedAtItsFirstByte() {
+    void binaryInputIsRejectedAtFirstInvalidByte() {
         assertThatThrownBy(() -> Samples.ofText("a\nb\0c"))
                 .hasMessage(
                         "t:2:2: a document must be plain text (was U+0000): remove it, or write it as \\u0000 in double quotes");
@@ -72,7 +72,7 @@ class FaultsTest {
 
     @Test
     void aNameThatWouldBreakTheLineIsEscaped() {
-        assertThatThrownBy(() -> Source.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\x0ab:1:1: ");
+        assertThatThrownBy(() -> ConfigText.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\x0ab:1:1: ");
         assertThat(Samples.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
     }
 
@@ -80,8 +80,8 @@ class FaultsTest {
     @ParameterizedTest
     @MethodSource("garbageOfEachKind")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a hang, as by quadratic time, fails
-    void longGarbageIsAnswered(String piece) {
-        Source source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
+    void longGarbageIsHandledInTime(String piece) {
+        ConfigText source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
         for (Format importer : Format.values()) {
             boolean unused = importer.recognizes(source);
             readOrRefuse(importer, source);
@@ -100,8 +100,8 @@ class FaultsTest {
     @MethodSource("similarGarbage")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @Tag("exhaustive")
-    void soIsSimilarGarbage(String piece) {
-        longGarbageIsAnswered(piece);
+    void configurationLikeGarbageIsHandledInTime(String piece) {
+        longGarbageIsHandledInTime(piece);
     }
 
     static List<String> garbage() {
@@ -154,7 +154,7 @@ class FaultsTest {
                 .toList();
     }
 
-    static void readOrRefuse(Format importer, Source source) {
+    static void readOrRefuse(Format importer, ConfigText source) {
         try {
             for (Pool pool : importer.read(source)) {
                 String unused = pool.remarks() + " " + pool.refusal();

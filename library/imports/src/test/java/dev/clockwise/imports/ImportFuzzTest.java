@@ -39,7 +39,7 @@ class ImportFuzzTest {
 
     private static void requirePoolsOrOneLine(Format importer, byte[] bytes) {
         try {
-            Source source = Source.of("t", bytes);
+            ConfigText source = ConfigText.of("t", bytes);
             boolean unused = Arrays.stream(Format.values()).anyMatch(each -> each.recognizes(source));
             for (Pool pool : Configuration.parse(bytes, "t", importer).pools()) {
                 pool.remarks().forEach(remark -> assertThat(remark.toString()).matches("\\P{Cntrl}*"));

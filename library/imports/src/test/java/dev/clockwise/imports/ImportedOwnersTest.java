@@ -43,8 +43,8 @@ class ImportedOwnersTest {
 
     @ParameterizedTest
     @MethodSource("recorded")
-    void areThoseOfTheRealProgram(Recorded recorded) {
-        Source source = Samples.ofText(recorded.text());
+    void importedOwnersMatchRealProgram(Recorded recorded) {
+        ConfigText source = Samples.ofText(recorded.text());
         Format importer = Samples.format(source);
         assertThat(importer.toString()).isEqualTo(recorded.importer());
         Pool pool = importer.read(source).get(0);

@@ -27,15 +27,15 @@ final class Samples {
 
     private Samples() {}
 
-    static Source source(String name) {
-        return Source.of(name, bytes(name));
+    static ConfigText source(String name) {
+        return ConfigText.of(name, bytes(name));
     }
 
-    static Source ofText(String text) {
-        return Source.of("t", text.getBytes(StandardCharsets.UTF_8));
+    static ConfigText ofText(String text) {
+        return ConfigText.of("t", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static Format format(Source source) {
+    static Format format(ConfigText source) {
         return Format.guess(source.text().getBytes(StandardCharsets.UTF_8), source.name())
                 .orElseThrow();
     }

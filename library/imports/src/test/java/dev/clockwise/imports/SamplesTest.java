@@ -20,15 +20,15 @@ class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void isReadAsExpected(String name) {
-        Source source = Samples.source(name);
+    void sampleImportsAsExpected(String name) {
+        ConfigText source = Samples.source(name);
         assertThat(Samples.listing(Samples.format(source).read(source))).isEqualTo(Samples.text(name + ".expected"));
     }
 
     @ParameterizedTest
     @MethodSource("all")
-    void isRecognizedByOneImporterAlone(String name) {
-        Source source = Samples.source(name);
+    void sampleMatchesExactlyOneImporter(String name) {
+        ConfigText source = Samples.source(name);
         assertThat(Format.values())
                 .filteredOn(importer -> importer.recognizes(source))
                 .hasSize(1);
@@ -36,8 +36,8 @@ class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void itsTopologiesAreWrittenAndReadBack(String name) {
-        Source source = Samples.source(name);
+    void importedTopologiesRoundTrip(String name) {
+        ConfigText source = Samples.source(name);
         for (Pool pool : Samples.format(source).read(source)) {
             if (pool.refusal().isEmpty()) {
                 Topology topology = pool.topology();

@@ -93,7 +93,7 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void aStrayByteInACommentChangesNothing(String name) {
+    void invalidUtf8InCommentIsIgnored(String name) {
         String text = (name.endsWith(".json") ? "//" : "#") + " größer\n" + Samples.text(name);
         assertThat(result(Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))))
                 .isEqualTo(clean(name));
@@ -109,7 +109,7 @@ class SavedFormsTest {
                 "name: p\nlb_policy: MAGLEV\nload_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /café}}}}]}]}",
                 "Datacenter: p\nAddress Rack Token\ncafé r Up Normal 1 KB ? -5"
             })
-    void aStrayByteInANameIsRefused(String text) {
+    void invalidUtf8InNameIsRejected(String text) {
         assertThatThrownBy(() -> Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))
                         .pool("p")
                         .topology())
@@ -136,7 +136,8 @@ class SavedFormsTest {
             Configuration read = Samples.read(before + "\n" + Samples.text(name) + after + "\n");
             assertThat(result(read)).as(before).isEqualTo(clean(name));
             assertThat(read.pools().get(0).remarks())
-                    .anyMatch(remark -> remark.text().startsWith("skipped, as no part of the configuration: lines 1"));
+                    .anyMatch(remark ->
+                            remark.text().startsWith("skipped, because not part of the configuration: lines 1"));
         }
     }
 
@@ -164,7 +165,7 @@ class SavedFormsTest {
     }
 
     @Test
-    void anErrorInAManifestHasItsPlace() {
+    void errorInManifestReportsLocation() {
         String broken = "---\n" + TWEMPROXY.replace("6379", "port");
         assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: |\n" + broken.indent(4)))
                 .hasMessageStartingWith("t:11:21: port must be");
@@ -184,7 +185,7 @@ class SavedFormsTest {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(Configuration.parse(bytes, "t", Format.TWEMPROXY).pools()).hasSize(2);
         assertThatThrownBy(() -> Configuration.parse(bytes, "t", Format.ENVOY))
-                .hasMessageStartingWith("t: holds no configuration of envoy (it holds edge/a.yml, ");
+                .hasMessageStartingWith("t: contains no envoy configuration (it contains edge/a.yml, ");
         assertThatThrownBy(() -> Samples.read(text + "---\n" + text)).hasMessageContaining("of one namespace");
     }
 
@@ -213,7 +214,7 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void coloursOfATerminalChangeNothing(String name) {
+    void ansiColorsAreIgnored(String name) {
         String coloured = "\u001b[01;32m" + Samples.text(name).replace("\n", "\u001b[0m\u001b[K\n");
         assertThat(result(Samples.read(coloured))).isEqualTo(clean(name));
     }
@@ -228,13 +229,13 @@ class SavedFormsTest {
 
     @Test
     @Tag("long")
-    void sizesAreRefusedBeforeTheyTakeMemory() {
+    void oversizedInputIsRejectedBeforeAllocation() {
         String templates = IntStream.range(0, 1000)
                 .mapToObj(i -> " server-template t" + i + "- 100000 cache.test:80\n")
                 .collect(Collectors.joining());
         assertThatThrownBy(() -> Samples.read("backend big\n balance uri\n" + templates))
                 .hasMessageStartingWith(
-                        "t:5:22: the templates of a file must make at most 200000 servers (were 300000");
+                        "t:5:22: the templates in a file must create at most 200000 servers (were 300000");
         for (String server : List.of("server kv:1;", " server a kv:1", "  - kv:1:1", "  \"kv:1\",")) {
             assertThatThrownBy(() -> Samples.read((server + "\n").repeat(200_001)))
                     .hasMessageContaining("at most 200000 servers (had 200001)");

@@ -33,7 +33,7 @@ class TrueCausesTest {
             {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
             {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ another hash, salt, weights
             """)
-    void isAWarning(String text, String warning) {
+    void riskyConfigurationGivesSpecificWarning(String text, String warning) {
         Pool pool = Samples.pool(text.replace('~', '\n'));
         assertThat(pool.topology().nodes()).hasSize(1);
         assertThat(Samples.warnings(pool)).singleElement().asString().contains(warning);
@@ -84,14 +84,14 @@ class TrueCausesTest {
             apiVersion: v1~kind: ConfigMap~metadata:~  name: {{ .Release.Name }} ¦ t:4:9: this is a template
             Name: edge~Namespace: shop~Data~====~a.yml:~----~p:~  servers:~  - kv:1:1 ¦ kubectl describe
             """)
-    void isRefusedWithItsCause(String text, String cause) {
+    void unsupportedInputIsRejectedWithSpecificReason(String text, String cause) {
         assertThatThrownBy(() -> Samples.pool(text.replace('~', '\n')).topology())
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining(cause);
     }
 
     @Test
-    void aNearMissIsNamedThoughTheFormatIsGiven() {
+    void mistakenInputIsDiagnosedEvenWithExplicitFormat() {
         byte[] status = "Datacenter: a\nStatus=Up/Down\n".getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> Configuration.parse(status, "t", Format.CASSANDRA_RING))
                 .hasMessageContaining("nodetool status");
@@ -107,7 +107,7 @@ class TrueCausesTest {
             backend b~ balance uri~ default-server ssl~ server a 192.0.2.1:6380 no-ssl ¦ 192.0.2.1:6380
             defaults~ mode http~backend b~ balance uri~ server a 192.0.2.1:443 ssl ¦ 192.0.2.1:443
             """)
-    void anAddressIsSpelledForARouter(String text, String address) {
+    void addressIsConvertedToRouterSyntax(String text, String address) {
         assertThat(Samples.pool(text.replace('~', '\n')).topology().nodes())
                 .extracting(Node::address)
                 .containsExactly(address);

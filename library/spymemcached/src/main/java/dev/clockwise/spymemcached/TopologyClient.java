@@ -8,33 +8,36 @@ import java.lang.reflect.Proxy;
 import net.spy.memcached.ConnectionFactory;
 import net.spy.memcached.MemcachedClient;
 
-/** Makes spymemcached clients that follow a topology while they run. */
+/** Creates spymemcached clients that apply topology changes while running. */
 public final class TopologyClient {
     private TopologyClient() {}
 
     /**
-     * A client that follows a source until it is shut down. The caller closes the source.
+     * Creates a client that follows a topology source until the client is shut down. The caller remains responsible for
+     * closing the source.
      *
-     * @param settings your usual factory; the topology replaces its locator and its hash
-     * @throws IllegalArgumentException if the topology has no active node, or an address is not of memcached
-     * @throws IOException if a host is unknown
+     * @param settings the connection factory to use; its locator and hash algorithm are replaced by the topology's
+     *     placement
+     * @throws IllegalArgumentException if the topology has no active node, or a node's address is not a memcached
+     *     address
+     * @throws IOException if a host cannot be resolved
      */
     public static MemcachedClient connect(TopologySource source, ConnectionFactory settings) throws IOException {
-        Layout first = Layout.of(source.current().topology());
-        // A factory has more than twenty methods. Only two of them change.
-        InvocationHandler calls = (self, method, arguments) -> {
+        ResolvedTopology initial = ResolvedTopology.of(source.current().topology());
+        // Use a dynamic proxy, since only two of the factory's more than twenty methods need overriding.
+        InvocationHandler handler = (proxy, method, arguments) -> {
             try {
                 return switch (method.getName()) {
-                    case "createConnection" -> new TopologyConnection((ConnectionFactory) self, source, first);
-                    case "createLocator" -> new TopologyLocator(first);
+                    case "createConnection" -> new TopologyConnection((ConnectionFactory) proxy, source, initial);
+                    case "createLocator" -> new TopologyLocator(initial);
                     default -> method.invoke(settings, arguments);
                 };
-            } catch (InvocationTargetException thrown) {
-                throw thrown.getTargetException();
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
             }
         };
         Object factory = Proxy.newProxyInstance(
-                ConnectionFactory.class.getClassLoader(), new Class<?>[] {ConnectionFactory.class}, calls);
-        return new MemcachedClient((ConnectionFactory) factory, first.servers());
+                ConnectionFactory.class.getClassLoader(), new Class<?>[] {ConnectionFactory.class}, handler);
+        return new MemcachedClient((ConnectionFactory) factory, initial.servers());
     }
 }

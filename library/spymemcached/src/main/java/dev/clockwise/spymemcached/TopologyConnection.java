@@ -20,25 +20,25 @@ import net.spy.memcached.MemcachedNode;
 import net.spy.memcached.ops.Operation;
 
 /**
- * Carries out a change in three steps, in the client's I/O thread. It connects to the servers that join. Then it switches
- * the locator. The servers that left may still answer for one operation timeout, and then they are closed.
+ * Applies topology changes on the client's I/O thread. It connects to the new servers, switches the locator, and closes
+ * the removed servers after giving them one operation timeout to respond.
  */
 final class TopologyConnection extends MemcachedConnection {
     private final TopologySource source;
     private final Subscription subscription;
-    private final TopologyLocator owners;
+    private final TopologyLocator topologyLocator;
     private final long timeoutNanos;
     private final Map<SocketAddress, MemcachedNode> servers = new HashMap<>();
 
-    /** The servers that left, and when they did. */
-    private final Map<MemcachedNode, Long> left = new HashMap<>();
+    /** Removed servers, with the time of their removal. */
+    private final Map<MemcachedNode, Long> draining = new HashMap<>();
 
-    /** The servers that keys wait for, and since when. */
-    private final Map<MemcachedNode, Long> joining = new HashMap<>();
+    /** New servers whose first connection attempt delays the switch, with the time that it started. */
+    private final Map<MemcachedNode, Long> connecting = new HashMap<>();
 
-    private volatile Layout wanted;
+    private volatile ResolvedTopology target;
 
-    TopologyConnection(ConnectionFactory factory, TopologySource source, Layout first) throws IOException {
+    TopologyConnection(ConnectionFactory factory, TopologySource source, ResolvedTopology initial) throws IOException {
         super(
                 factory.getReadBufSize(),
                 factory,
@@ -47,10 +47,10 @@ final class TopologyConnection extends MemcachedConnection {
                 factory.getFailureMode(),
                 factory.getOperationFactory());
         this.source = source;
-        this.owners = (TopologyLocator) locator;
+        this.topologyLocator = (TopologyLocator) locator;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(factory.getOperationTimeout());
-        this.wanted = first;
-        connect(first);
+        this.target = initial;
+        connect(initial);
         this.subscription = source.watch(this::prepare);
         setName("Memcached IO for " + source.name());
         super.start();
@@ -60,20 +60,20 @@ final class TopologyConnection extends MemcachedConnection {
     @Override
     public synchronized void start() {}
 
-    /** Does the slow work outside of the I/O thread. */
+    /** Resolves addresses and builds the placement outside the I/O thread. */
     private synchronized void prepare(Revision revision) {
         if (shutDown || revision.version() < source.current().version()) {
             return;
         }
         try {
-            wanted = Layout.of(revision.topology());
+            target = ResolvedTopology.of(revision.topology());
             selector.wakeup();
-        } catch (UnknownHostException | IllegalArgumentException refused) {
+        } catch (UnknownHostException | IllegalArgumentException e) {
             getLogger()
                     .warn(
-                            "version %d of %s is not used: %s; the last good topology stays active",
-                            revision.version(), source.name(), refused.getMessage());
-            if (refused instanceof UnknownHostException) {
+                            "ignoring version %d of %s: %s; the last valid topology stays active",
+                            revision.version(), source.name(), e.getMessage());
+            if (e instanceof UnknownHostException) {
                 CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS).execute(() -> prepare(revision));
             }
         }
@@ -82,63 +82,65 @@ final class TopologyConnection extends MemcachedConnection {
     @Override
     public void handleIO() throws IOException {
         super.handleIO();
-        Layout next = wanted;
-        if (!shutDown && (!joining.isEmpty() || !next.equals(owners.layout()))) {
+        ResolvedTopology next = target;
+        if (!shutDown && (!connecting.isEmpty() || !next.equals(topologyLocator.topology()))) {
             connect(next);
-            // The count of a new server is 1 until its first connect succeeds or fails.
-            joining.entrySet().removeIf(each -> each.getKey().getReconnectCount() != 1 || isOver(each.getValue()));
-            if (joining.isEmpty()) {
+            // A new server's reconnect count is 1 until its first connection attempt succeeds or fails.
+            connecting
+                    .entrySet()
+                    .removeIf(entry -> entry.getKey().getReconnectCount() != 1 || hasTimedOut(entry.getValue()));
+            if (connecting.isEmpty()) {
                 switchTo(next);
             }
         }
-        closeThoseThatLeft();
+        closeDrainedServers();
     }
 
-    private void connect(Layout layout) throws IOException {
-        for (InetSocketAddress address : layout.servers()) {
+    private void connect(ResolvedTopology topology) throws IOException {
+        for (InetSocketAddress address : topology.servers()) {
             if (!servers.containsKey(address)) {
                 MemcachedNode server = createConnections(List.of(address)).get(0);
                 servers.put(address, server);
-                joining.put(server, System.nanoTime());
+                connecting.put(server, System.nanoTime());
             }
         }
         // The superclass finishes a connect only if the locator lists the server.
-        owners.use(owners.layout(), servers);
+        topologyLocator.update(topologyLocator.topology(), servers);
     }
 
-    private void switchTo(Layout next) {
+    private void switchTo(ResolvedTopology next) {
         List<MemcachedNode> before = List.copyOf(servers.values());
         servers.keySet().retainAll(Set.copyOf(next.servers()));
-        owners.use(next, servers);
-        before.forEach(this::noteIfLeft);
+        topologyLocator.update(next, servers);
+        before.forEach(this::drainIfRemoved);
     }
 
-    private void noteIfLeft(MemcachedNode server) {
+    private void drainIfRemoved(MemcachedNode server) {
         if (!server.equals(servers.get(server.getSocketAddress()))) {
-            left.putIfAbsent(server, System.nanoTime());
+            draining.putIfAbsent(server, System.nanoTime());
         }
     }
 
-    private void closeThoseThatLeft() throws IOException {
-        // The superclass may open an old connection again when its address has returned.
+    private void closeDrainedServers() throws IOException {
+        // The superclass may reopen an old connection if its address is added back.
         for (SelectionKey key : selector.keys()) {
             if (key.isValid()) {
-                noteIfLeft((MemcachedNode) key.attachment());
+                drainIfRemoved((MemcachedNode) key.attachment());
             }
         }
-        for (Map.Entry<MemcachedNode, Long> each : Map.copyOf(left).entrySet()) {
-            boolean over = isOver(each.getValue());
-            if (over || !each.getKey().isActive()) {
-                cancelAndClose(each.getKey());
+        for (Map.Entry<MemcachedNode, Long> entry : Map.copyOf(draining).entrySet()) {
+            boolean timedOut = hasTimedOut(entry.getValue());
+            if (timedOut || !entry.getKey().isActive()) {
+                cancelAndClose(entry.getKey());
             }
-            if (over) {
-                left.remove(each.getKey());
+            if (timedOut) {
+                draining.remove(entry.getKey());
             }
         }
     }
 
-    private boolean isOver(long since) {
-        return System.nanoTime() - since >= timeoutNanos;
+    private boolean hasTimedOut(long sinceNanos) {
+        return System.nanoTime() - sinceNanos >= timeoutNanos;
     }
 
     private void cancelAndClose(MemcachedNode server) throws IOException {
@@ -155,17 +157,17 @@ final class TopologyConnection extends MemcachedConnection {
         }
     }
 
-    /** Serves until the client is shut down. */
+    /** Runs the I/O loop until the client is shut down. */
     @Override
     public void run() {
         try {
             super.run();
-            servers.values().forEach(server -> left.put(server, 0L));
-            for (MemcachedNode server : left.keySet()) {
+            servers.values().forEach(server -> draining.put(server, 0L));
+            for (MemcachedNode server : draining.keySet()) {
                 cancelAndClose(server);
             }
-        } catch (IOException failed) {
-            getLogger().warn("a connection could not be closed", failed);
+        } catch (IOException e) {
+            getLogger().warn("a connection could not be closed", e);
         } finally {
             subscription.close();
         }

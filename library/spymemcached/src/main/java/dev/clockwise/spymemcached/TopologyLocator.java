@@ -12,47 +12,50 @@ import net.spy.memcached.MemcachedNode;
 import net.spy.memcached.MemcachedNodeROImpl;
 import net.spy.memcached.NodeLocator;
 
-/** Finds the server of a key. Each lookup sees one whole topology. One thread changes it, and any thread may ask. */
+/**
+ * A {@link NodeLocator} backed by a placement. Each lookup uses one consistent snapshot. Updated by a single thread and
+ * readable from any.
+ */
 final class TopologyLocator implements NodeLocator {
-    /** So many nodes are tried for a key whose owner is down, the owner among them. */
-    private static final int TRIES = 8;
+    /** The number of nodes, including the owner, to try for a key whose owner is down. */
+    private static final int MAX_CANDIDATES = 8;
 
-    private record Snapshot(Layout layout, Map<SocketAddress, MemcachedNode> servers) {
+    private record Snapshot(ResolvedTopology topology, Map<SocketAddress, MemcachedNode> servers) {
         MemcachedNode server(Node node) {
             if (node.isNone()) {
                 throw new IllegalStateException("no node of the topology owns this key");
             }
-            return Objects.requireNonNull(servers.get(layout.addresses().get(node.id())));
+            return Objects.requireNonNull(servers.get(topology.addresses().get(node.id())));
         }
     }
 
     private volatile Snapshot snapshot;
 
-    /** It serves after the first {@link #use}. */
-    TopologyLocator(Layout first) {
-        snapshot = new Snapshot(first, Map.of());
+    /** Creates a locator, which is usable only after the first {@link #update}. */
+    TopologyLocator(ResolvedTopology initial) {
+        snapshot = new Snapshot(initial, Map.of());
     }
 
-    /** Keys go by this layout from now on. The servers are those of the layout, and those that are about to join. */
-    void use(Layout layout, Map<SocketAddress, MemcachedNode> servers) {
-        snapshot = new Snapshot(layout, Map.copyOf(servers));
+    /** Switches to a topology. {@code servers} contains its servers and any that are about to be added. */
+    void update(ResolvedTopology topology, Map<SocketAddress, MemcachedNode> servers) {
+        snapshot = new Snapshot(topology, Map.copyOf(servers));
     }
 
-    Layout layout() {
-        return snapshot.layout();
+    ResolvedTopology topology() {
+        return snapshot.topology();
     }
 
     @Override
     public MemcachedNode getPrimary(String key) {
-        Snapshot now = snapshot;
-        return now.server(now.layout().placement().owner(key));
+        Snapshot current = snapshot;
+        return current.server(current.topology().placement().owner(key));
     }
 
     @Override
     public Iterator<MemcachedNode> getSequence(String key) {
-        Snapshot now = snapshot;
-        return now.layout().placement().owners(key, TRIES).stream()
-                .map(now::server)
+        Snapshot current = snapshot;
+        return current.topology().placement().owners(key, MAX_CANDIDATES).stream()
+                .map(current::server)
                 .iterator();
     }
 
@@ -63,16 +66,17 @@ final class TopologyLocator implements NodeLocator {
 
     @Override
     public NodeLocator getReadonlyCopy() {
-        Snapshot now = snapshot;
-        Map<SocketAddress, MemcachedNode> servers = new HashMap<>(now.servers());
+        Snapshot current = snapshot;
+        Map<SocketAddress, MemcachedNode> servers = new HashMap<>(current.servers());
         servers.replaceAll((address, server) -> new MemcachedNodeROImpl(server));
-        TopologyLocator copy = new TopologyLocator(now.layout());
-        copy.use(now.layout(), servers);
+        TopologyLocator copy = new TopologyLocator(current.topology());
+        copy.update(current.topology(), servers);
         return copy;
     }
 
     @Override
     public void updateLocator(List<MemcachedNode> nodes) {
-        throw new UnsupportedOperationException("the topology names the servers: change it at its source");
+        throw new UnsupportedOperationException(
+                "the servers are defined by the topology: change the topology at its source");
     }
 }

@@ -1,8 +1,9 @@
 /**
- * A spymemcached client that follows a topology. Start at {@link dev.clockwise.spymemcached.TopologyClient}.
+ * A spymemcached client that follows a topology. Start with {@link dev.clockwise.spymemcached.TopologyClient}.
  *
- * <p>{@code Layout} is a placement with its addresses. {@code TopologyLocator} finds the server of a key by a layout.
- * {@code TopologyConnection} hears of new topologies, connects to servers that join, and closes those that leave.
+ * <p>{@code ResolvedTopology} pairs a placement with socket addresses, and {@code TopologyLocator} uses it to find a
+ * key's server. {@code TopologyConnection} listens for topology changes, connects to added servers and closes removed
+ * ones.
  */
 @NullMarked
 package dev.clockwise.spymemcached;

@@ -146,7 +146,7 @@ class TopologyClientTest {
     }
 
     @Test
-    void theNextNodeStandsInForADeadOneThatJoins() throws Exception {
+    void nextNodeServesKeysOfUnreachableNewNode() throws Exception {
         Topology alive = Topology.of(server("a"), server("b"));
         TopologySource source = source(alive);
         MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
@@ -158,7 +158,7 @@ class TopologyClientTest {
     }
 
     @Test
-    void theLastGoodTopologyHolds() throws Exception {
+    void invalidUpdateKeepsLastValidTopology() throws Exception {
         Node a = server("a");
         TopologySource source = source(Topology.of(a));
         MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));

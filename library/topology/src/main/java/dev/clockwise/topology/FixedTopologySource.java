@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The source of a topology that no file has, so that nothing changes it. Thread-safe. */
+/** A read-only source for a topology that is not backed by a store and never changes. Thread-safe. */
 public final class FixedTopologySource implements TopologySource {
 
     private final TopologyFeed feed;
 
-    /** A source that always has this topology. */
+    /** Creates a source that always returns the given topology. */
     public FixedTopologySource(Topology topology) {
         feed = new TopologyFeed(name(), Revision.of(topology));
     }
@@ -50,7 +50,8 @@ public final class FixedTopologySource implements TopologySource {
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
-                "a topology of the command line cannot be changed: name a file by -t; nothing was changed"));
+                "a topology given on the command line cannot be changed: specify a file with -t; nothing"
+                        + " was changed"));
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.store.Store;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,97 +30,111 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes the history of a store. An entry is gzip of three lines (when, who, command) and the document. */
+/**
+ * Reads and writes the version history of a topology store. Each entry is gzip-compressed and consists of three header
+ * lines (time, author, command) followed by the document.
+ */
 final class History {
 
-    static final int MOST_ENTRIES = 256;
+    static final int MAX_ENTRIES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
-    /** A move takes three or four. */
-    private static final int FEWEST_ENTRIES = 16;
+    /** Entries retained regardless of their size. One move adds three or four entries. */
+    private static final int MIN_ENTRIES = 16;
 
-    private static final int MOST_BYTES = 16 << 20;
-    /** etcd takes 128 steps in one transaction. */
-    private static final int MOST_DROPPED = 32;
+    private static final int MAX_TOTAL_BYTES = 16 << 20;
+    /** Keeps a publish below etcd's limit of 128 operations per transaction. */
+    private static final int MAX_DELETES_PER_PUBLISH = 32;
 
-    private static final int LONGEST_LINE = 1000;
+    private static final int MAX_LINE_LENGTH = 1000;
 
     private final Store store;
 
-    /** What this has published last. Publishes come one at a time. */
-    private @Nullable Revision own;
+    /** The revision this instance published last. Callers never publish concurrently. */
+    private @Nullable Revision lastPublished;
 
-    /** Found once, because it may ask DNS. */
+    /** Cached because resolving the host name may query DNS. */
     private @Nullable String author;
 
     History(Store store) {
         this.store = store;
     }
 
-    /** Every entry that can be read. */
+    /** Returns all readable entries. */
     List<HistoryEntry> all() {
         return store.versions().stream()
                 .flatMap(version -> entry(version).stream())
                 .toList();
     }
 
-    /** The entries within two versions. The store holds {@code present}; an entry above that was never published. */
-    List<HistoryEntry> between(long first, long last, Revision present) {
+    /**
+     * Returns the entries in an inclusive version range. Entries newer than {@code current}, the revision in the store,
+     * were never published and are skipped.
+     */
+    List<HistoryEntry> between(long first, long last, Revision current) {
         List<HistoryEntry> entries = new ArrayList<>();
         for (long version : store.versions()) {
-            if (first <= version && version <= last && version < present.version()) {
+            if (first <= version && version <= last && version < current.version()) {
                 entry(version).ifPresent(entries::add);
             }
         }
-        if (first <= present.version() && present.version() <= last) {
-            entries.add(entryOf(present).orElseGet(() -> byHand(present)));
+        if (first <= current.version() && current.version() <= last) {
+            entries.add(entryOf(current).orElseGet(() -> manualEditEntry(current)));
         }
         return List.copyOf(entries);
     }
 
-    /** Whether this has published that step of a move. Clients may wait for the next step, so it only writes. */
-    boolean isOwnMove(@Nullable Revision before) {
-        return before != null && before.state() != Revision.State.PLAIN && before.equals(own);
+    /**
+     * Returns whether the revision is a step of a move that this instance published. Clients may be blocked until the
+     * next step, so publishing that step skips all optional reads.
+     */
+    boolean isOwnMove(@Nullable Revision previous) {
+        return previous != null && previous.state() != Revision.State.PLAIN && previous.equals(lastPublished);
     }
 
     /**
-     * Replaces the document and records that. A document that was written by hand is recorded before it goes.
+     * Replaces the document and adds a history entry. If the previous document was edited by hand, it is recorded too.
      *
-     * @return false if somebody else wrote first
+     * @return false if another writer changed the document first
      */
     boolean publish(
             Store.@Nullable Content expected,
-            @Nullable Revision before,
+            @Nullable Revision previous,
             Revision next,
             byte[] document,
             String command) {
-        author = author == null ? who() : author;
+        author = author == null ? resolveAuthor() : author;
         byte[] entry =
                 pack(new HistoryEntry(Optional.of(Instant.now()), author, withoutSecrets(command), next), document);
         Map<Long, byte[]> added = new HashMap<>(Map.of(next.version(), entry));
         if (expected != null
-                && before != null
-                && !before.equals(own)
-                && entryOf(before).isEmpty()) {
-            added.put(before.version(), pack(byHand(before), expected.bytes()));
+                && previous != null
+                && !previous.equals(lastPublished)
+                && entryOf(previous).isEmpty()) {
+            added.put(previous.version(), pack(manualEditEntry(previous), expected.bytes()));
         }
-        Set<Long> dropped = isOwnMove(before) ? Set.of() : surplus(added.keySet(), next.version(), entry.length);
+        Set<Long> dropped =
+                isOwnMove(previous) ? Set.of() : versionsToPrune(added.keySet(), next.version(), entry.length);
         boolean replaced = store.replace(expected, document, added, dropped);
-        own = replaced ? next : null;
+        lastPublished = replaced ? next : null;
         return replaced;
     }
 
-    /** The entries to drop: first those that a restored file has left ahead of itself, then the oldest. */
-    private Set<Long> surplus(Set<Long> added, long newest, int entryBytes) {
+    /**
+     * Returns the versions to delete: first any above {@code newest}, which remain after an older file is restored,
+     * then the oldest.
+     */
+    private Set<Long> versionsToPrune(Set<Long> added, long newest, int entryBytes) {
         List<Long> others = new ArrayList<>(store.versions());
         others.removeAll(added);
         Collections.rotate(others, (int)
                 others.stream().filter(version -> version > newest).count());
-        int kept = Math.max(FEWEST_ENTRIES, Math.min(MOST_ENTRIES, MOST_BYTES / entryBytes));
-        return Set.copyOf(others.subList(0, Math.max(0, Math.min(MOST_DROPPED, others.size() + added.size() - kept))));
+        int retainedCount = Math.max(MIN_ENTRIES, Math.min(MAX_ENTRIES, MAX_TOTAL_BYTES / entryBytes));
+        return Set.copyOf(others.subList(
+                0, Math.max(0, Math.min(MAX_DELETES_PER_PUBLISH, others.size() + added.size() - retainedCount))));
     }
 
-    private static HistoryEntry byHand(Revision revision) {
+    private static HistoryEntry manualEditEntry(Revision revision) {
         return new HistoryEntry(Optional.empty(), "unknown", "written by hand", revision);
     }
 
@@ -134,26 +148,25 @@ final class History {
 
     private Optional<HistoryEntry> unpack(byte[] bytes, long version) {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            byte[] text = in.readNBytes(TopologyDocument.MAX_BYTES + 16 * LONGEST_LINE);
+            byte[] text = in.readNBytes(TopologyDocument.MAX_BYTES + 16 * MAX_LINE_LENGTH);
             String[] parts = new String(text, StandardCharsets.UTF_8).split("\n", 4);
             if (parts.length < 4) {
-                throw new IOException("it has no document");
+                throw new IOException("the entry contains no document");
             }
-            Optional<Instant> when = parts[0].isEmpty() ? Optional.empty() : Optional.of(Instant.parse(parts[0]));
-            Revision revision = TopologyDocument.parseRevision(document(text), "its document");
-            return Optional.of(new HistoryEntry(when, line(parts[1]), line(parts[2]), revision));
+            Optional<Instant> publishedAt =
+                    parts[0].isEmpty() ? Optional.empty() : Optional.of(Instant.parse(parts[0]));
+            Revision revision = TopologyDocument.parseRevision(stripHeader(text), "the entry's document");
+            return Optional.of(new HistoryEntry(publishedAt, sanitizeLine(parts[1]), sanitizeLine(parts[2]), revision));
         } catch (IOException | DateTimeException | DocumentException e) {
-            LOG.warn(
-                    "{}: the history leaves out version {}, which is damaged: {}",
-                    store.name(),
-                    version,
-                    e.getMessage());
+            LOG.warn("{}: skipping corrupt history entry for version {}: {}", store.name(), version, e.getMessage());
             return Optional.empty();
         }
     }
 
-    /** The bytes behind the three lines of an entry's head. A document that a person saved need not be UTF-8. */
-    private static byte[] document(byte[] entry) {
+    /**
+     * Returns the bytes after the three header lines. Works on bytes because a hand-edited document may not be UTF-8.
+     */
+    private static byte[] stripHeader(byte[] entry) {
         int start = 0;
         for (int lines = 0; lines < 3; start++) {
             lines += entry[start] == '\n' ? 1 : 0;
@@ -162,11 +175,11 @@ final class History {
     }
 
     private static byte[] pack(HistoryEntry entry, byte[] document) {
-        String head = entry.when().map(Instant::toString).orElse("") + "\n" + line(entry.who()) + "\n"
-                + line(entry.command()) + "\n";
+        String header = entry.when().map(Instant::toString).orElse("") + "\n" + sanitizeLine(entry.who()) + "\n"
+                + sanitizeLine(entry.command()) + "\n";
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
-            out.write(head.getBytes(StandardCharsets.UTF_8));
+            out.write(header.getBytes(StandardCharsets.UTF_8));
             out.write(document);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -174,11 +187,11 @@ final class History {
         return bytes.toByteArray();
     }
 
-    private static String line(String text) {
-        return Wording.message(text, LONGEST_LINE);
+    private static String sanitizeLine(String text) {
+        return Formatting.message(text, MAX_LINE_LENGTH);
     }
 
-    /** Leaves out the logins of addresses, and values that are called a password. In doubt it leaves out too much. */
+    /** Removes credentials from URIs and masks password arguments. Errs on the side of removing too much. */
     static String withoutSecrets(String command) {
         String[] parts = command.split("://", -1);
         for (int i = 1; i < parts.length; i++) {
@@ -189,7 +202,7 @@ final class History {
                 .replaceAll("(?i)(password=|--password )\\S+", "$1***");
     }
 
-    private static String who() {
+    private static String resolveAuthor() {
         String user = System.getProperty("user.name", "unknown");
         try {
             return user + "@" + InetAddress.getLocalHost().getHostName();

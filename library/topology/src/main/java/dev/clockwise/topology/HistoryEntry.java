@@ -5,16 +5,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One version that a store has held. Immutable.
+ * One version in the history of a topology store. Immutable.
  *
- * @param when by the clock of the publisher; empty if the document was written by hand
- * @param who user and host, as the publisher reports them
- * @param command what published it, on one line and without passwords
- * @param revision the whole document
+ * @param when the publication time according to the publisher's clock, or empty if the document was edited by hand
+ * @param who the user and host, as reported by the publisher
+ * @param command the command that published this version, on one line and without passwords
+ * @param revision the complete document
  */
 public record HistoryEntry(Optional<Instant> when, String who, String command, Revision revision) {
 
-    /** The version of the document. */
+    /** Returns the version of the document. */
     public long version() {
         return revision.version();
     }

@@ -21,26 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last good document of a store, on this machine. Only its owner can read it, because addresses hold passwords.
- * Several processes may share it: its version only rises. A copy that fails is logged and stops nothing.
+ * An on-disk copy of the last valid document of a topology store. Only the file's owner can read it, because addresses
+ * may contain passwords. Several processes can share the file, since its version only increases. I/O failures are
+ * logged and otherwise ignored.
  */
 final class LocalCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
 
-    /** Longer than a usual hold. */
-    private static final Duration AFTER_HOLD = Duration.ofMillis(250);
+    /** Chosen to exceed a typical hold (the pause of requests at cutover). */
+    private static final Duration HOLD_WRITE_DELAY = Duration.ofMillis(250);
 
-    /** The write that was put off; null if none was. */
-    private final AtomicReference<@Nullable Runnable> due = new AtomicReference<>();
+    /** The deferred write, or null if there is none. */
+    private final AtomicReference<@Nullable Runnable> pendingWrite = new AtomicReference<>();
 
-    private final Path folder;
+    private final Path directory;
     private final Path file;
 
-    LocalCopy(Path folder, String store) {
-        this.folder = folder;
-        this.file =
-                folder.resolve("topology-" + UUID.nameUUIDFromBytes(store.getBytes(StandardCharsets.UTF_8)) + ".yaml");
+    LocalCopy(Path directory, String storeName) {
+        this.directory = directory;
+        this.file = directory.resolve(
+                "topology-" + UUID.nameUUIDFromBytes(storeName.getBytes(StandardCharsets.UTF_8)) + ".yaml");
     }
 
     Path file() {
@@ -51,7 +52,7 @@ final class LocalCopy {
         try (Store copy = new FileStore(file)) {
             return copy.read().flatMap(this::parse);
         } catch (DocumentException e) {
-            LOG.warn("the local copy is not used: {}", e.getMessage());
+            LOG.warn("ignoring the local copy of the topology: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -60,49 +61,51 @@ final class LocalCopy {
         try {
             return Optional.of(TopologyDocument.parseRevision(content.bytes(), file.toString()));
         } catch (DocumentException e) {
-            LOG.warn("the local copy is damaged: {}", e.getMessage());
+            LOG.warn("the local copy of the topology is corrupt: {}", e.getMessage());
             return Optional.empty();
         }
     }
 
     /**
-     * Call it before {@code next} is served, so that a restart never goes back behind what was served. But clients do not wait
-     * for the disk during a hold. There the fences stop a router that has gone back.
+     * Saves a new revision. Call this before serving {@code next}, so that a restart never reverts to an older version.
+     * During a hold the write is deferred so that clients do not wait for the disk; fencing then stops a router that
+     * restarts with a stale version.
      */
-    void follow(Revision before, Revision next, byte[] document, Scheduler scheduler) {
-        due.set(() -> keep(next.version(), document));
-        if (next.state() == Revision.State.HOLDING || before.state() == Revision.State.HOLDING) {
-            scheduler.after(AFTER_HOLD, this::flush);
+    void update(Revision previous, Revision next, byte[] document, Scheduler scheduler) {
+        pendingWrite.set(() -> save(next.version(), document));
+        if (next.state() == Revision.State.HOLDING || previous.state() == Revision.State.HOLDING) {
+            scheduler.after(HOLD_WRITE_DELAY, this::flush);
         } else {
             flush();
         }
     }
 
-    /** Does the write that was put off. */
+    /** Performs the deferred write, if any. */
     void flush() {
-        Runnable write = due.getAndSet(null);
+        Runnable write = pendingWrite.getAndSet(null);
         if (write != null) {
             write.run();
         }
     }
 
-    void keep(long version, byte[] document) {
+    void save(long version, byte[] document) {
         try (Store copy = new FileStore(file)) {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             boolean done = false;
             while (!done) {
                 Optional<Store.Content> old = copy.read();
                 done = old.flatMap(this::parse)
-                                .filter(kept -> kept.version() >= version)
+                                .filter(saved -> saved.version() >= version)
                                 .isPresent()
                         || copy.replace(old.orElse(null), document, Map.of(), Set.of());
             }
         } catch (IOException | DocumentException e) {
             LOG.warn(
-                    "version {} has no local copy, so do not restart while the store is unreachable ({}): make {} writable",
+                    "cannot save a local copy of version {} ({}): make {} writable, and until then do"
+                            + " not restart while the store is unreachable",
                     version,
                     e.getMessage(),
-                    folder);
+                    directory);
         }
     }
 }

@@ -1,9 +1,9 @@
 package dev.clockwise.topology;
 
-/** Whether a topology in which no node is active may be published: none of its keys has an owner. */
+/** Controls whether a topology without active nodes may be published. In such a topology no key has an owner. */
 public enum NoActiveNode {
-    /** It is refused: nearly always, a list of nodes came out empty by mistake. */
+    /** Reject the topology. An empty node list is almost always a mistake. */
     REFUSED,
-    /** It is meant. */
+    /** Publish the topology anyway. */
     ALLOWED
 }

@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topology in any {@link Store}. It reads when the store reports a change, and tries again while that fails.
+ * A {@link TopologySource} backed by a {@link Store}. It reads the store whenever the store reports a change, and
+ * retries failed reads.
  *
- * <p>Thread-safe. Listeners are notified, and stages complete, on threads of the scheduler. Neither may wait there for
- * a stage of this source.
+ * <p>Thread-safe. Listeners run and stages complete on scheduler threads, so callbacks must not block on a stage
+ * returned by this source.
  */
 public final class StoreSource implements TopologySource {
 
@@ -35,64 +36,74 @@ public final class StoreSource implements TopologySource {
     private final TopologyFeed feed;
     private final SchedulerThread ownThread = new SchedulerThread("clockwise-topology");
     private final Scheduler scheduler;
-    private final Follower follower;
-    private final Publisher publisher;
-    private final Set<CompletableFuture<Revision>> waiting = ConcurrentHashMap.newKeySet();
+    private final StoreFollower follower;
+    private final RevisionPublisher publisher;
+    private final Set<CompletableFuture<Revision>> pendingFutures = ConcurrentHashMap.newKeySet();
     private @Nullable CompletionStage<Revision> nextRead;
 
-    private StoreSource(Builder builder, @Nullable LocalCopy copy, Revision first, Follower.@Nullable Found found) {
+    private StoreSource(
+            Builder builder, @Nullable LocalCopy copy, Revision first, StoreFollower.@Nullable Snapshot snapshot) {
         this.store = builder.store;
         this.history = new History(store);
         this.scheduler = builder.scheduler == null ? ownThread : builder.scheduler;
         this.feed = new TopologyFeed(store.name(), first);
-        this.follower = new Follower(store, feed, scheduler, copy, builder.check, found);
-        this.publisher = new Publisher(store.name(), history, follower, builder.check);
+        this.follower = new StoreFollower(store, feed, scheduler, copy, builder.validator, snapshot);
+        this.publisher = new RevisionPublisher(store.name(), history, follower, builder.validator);
     }
 
-    /** Describes a source of that store. The source closes the store, also if it cannot be opened. */
+    /**
+     * Returns a builder for a source backed by the given store. The source takes ownership of the store and closes it,
+     * even if opening fails.
+     */
     public static Builder builder(Store store) {
         return new Builder(store);
     }
 
-    /** Options of a source. Not thread-safe. */
+    /** Builds a {@link StoreSource}. Not thread-safe. */
     public static final class Builder {
         private final Store store;
         private @Nullable Scheduler scheduler;
-        private @Nullable Path copies;
-        private Consumer<Revision> check = revision -> {};
+        private @Nullable Path localCopyDirectory;
+        private Consumer<Revision> validator = revision -> {};
 
         private Builder(Store store) {
             this.store = store;
         }
 
-        /** What runs reads and proposals, and is not closed with the source; default a daemon thread of its own. */
+        /**
+         * Sets the scheduler that runs reads and proposals. It is not closed with the source. Defaults to a dedicated
+         * daemon thread.
+         */
         public Builder scheduler(Scheduler scheduler) {
             this.scheduler = scheduler;
             return this;
         }
 
-        /** Keeps the last good document in this folder, and starts from it if the store has nothing better. */
-        public Builder localCopyIn(Path folder) {
-            this.copies = folder;
+        /**
+         * Saves the last valid document in the given directory. The source starts from that copy if the store cannot
+         * provide a valid document that is at least as new.
+         */
+        public Builder localCopyIn(Path directory) {
+            this.localCopyDirectory = directory;
             return this;
         }
 
-        /** A document is good only if this throws no {@link IllegalArgumentException}. */
-        public Builder check(Consumer<Revision> check) {
-            this.check = check;
+        /** Sets a validator that rejects a document by throwing {@link IllegalArgumentException}. */
+        public Builder check(Consumer<Revision> validator) {
+            this.validator = validator;
             return this;
         }
 
         /**
-         * Reads the store and begins to watch it.
+         * Reads the store and starts watching it.
          *
-         * @throws DocumentException if neither the store nor the local copy gives a topology
+         * @throws DocumentException if neither the store nor the local copy provides a topology
          */
         public StoreSource open() {
             try {
-                LocalCopy copy = copies == null ? null : new LocalCopy(copies, store.name());
-                Optional<Revision> kept = copy == null ? Optional.empty() : copy.read();
-                StoreSource source = copy != null && kept.isPresent() ? fromCopy(copy, kept.get()) : fromStore(copy);
+                LocalCopy copy = localCopyDirectory == null ? null : new LocalCopy(localCopyDirectory, store.name());
+                Optional<Revision> saved = copy == null ? Optional.empty() : copy.read();
+                StoreSource source = copy != null && saved.isPresent() ? fromCopy(copy, saved.get()) : fromStore(copy);
                 store.watch(source.follower);
                 return source;
             } catch (RuntimeException e) {
@@ -104,19 +115,20 @@ public final class StoreSource implements TopologySource {
         private StoreSource fromStore(@Nullable LocalCopy copy) {
             Store.Content content =
                     store.read().orElseThrow(() -> store.missing("publish one with clockwise topology apply"));
-            Revision first = Follower.checked(store, store.parse(content, 0), check);
+            Revision first = StoreFollower.validate(store, store.parse(content, 0), validator);
             if (copy != null) {
-                copy.keep(first.version(), content.bytes());
+                copy.save(first.version(), content.bytes());
             }
-            return new StoreSource(this, copy, first, new Follower.Found(content, first));
+            return new StoreSource(this, copy, first, new StoreFollower.Snapshot(content, first));
         }
 
-        private StoreSource fromCopy(LocalCopy copy, Revision kept) {
-            StoreSource source = new StoreSource(this, copy, kept, null);
+        private StoreSource fromCopy(LocalCopy copy, Revision saved) {
+            StoreSource source = new StoreSource(this, copy, saved, null);
             if (!source.refresh()) {
                 LOG.warn(
-                        "starting at version {} from the local copy {}; if the store began anew on purpose, delete the copy and restart",
-                        kept.version(),
+                        "starting at version {} from the local copy {}; if the store was reset"
+                                + " intentionally, delete the copy and restart",
+                        saved.version(),
                         copy.file());
             }
             return source;
@@ -124,22 +136,25 @@ public final class StoreSource implements TopologySource {
     }
 
     /**
-     * Publishes the first document of a store. Its version is raised above all that the history still has.
+     * Publishes the first document of a store. Its version is raised above any version remaining in the history.
      *
-     * @param overCorrupt whether content that is no topology document may be replaced
-     * @throws VersionConflictException if the store has a topology
-     * @throws DocumentException if the store is unreachable, or its content is corrupt and must stay
+     * @param overwriteCorrupt whether to replace existing content that is not a valid topology document
+     * @throws VersionConflictException if the store already contains a topology
+     * @throws DocumentException if the store is unreachable, or its content is corrupt and may not be overwritten
      */
-    public static Revision create(Store store, Revision first, String command, boolean overCorrupt) {
-        return Publisher.create(store, first, command, overCorrupt);
+    public static Revision create(Store store, Revision first, String command, boolean overwriteCorrupt) {
+        return RevisionPublisher.create(store, first, command, overwriteCorrupt);
     }
 
-    /** The history of a store whose document is corrupt or gone, oldest first. */
+    /** Returns the history of a store, oldest first. Works even if the current document is corrupt or missing. */
     public static List<HistoryEntry> recorded(Store store) {
         return new History(store).all();
     }
 
-    /** Reads the store on this thread, and notifies the listeners. Returns whether the store holds the current revision. */
+    /**
+     * Reads the store on the calling thread and notifies the listeners. Returns whether the store contains the current
+     * revision.
+     */
     public boolean refresh() {
         return follower.refresh();
     }
@@ -166,19 +181,23 @@ public final class StoreSource implements TopologySource {
 
     @Override
     public CompletionStage<Revision> read() {
-        return later(() -> follower.take().revision());
+        return submit(() -> follower.readAndAdopt().revision());
     }
 
-    /** Callers share a read that has not begun yet. So reads do not pile up while the store is slow. */
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Callers share a read that has not started yet, so reads do not accumulate while the store is slow.
+     */
     @Override
     public synchronized CompletionStage<Revision> readNewest() {
         if (nextRead == null) {
-            nextRead = later(() -> {
+            nextRead = submit(() -> {
                 synchronized (this) {
                     nextRead = null;
                 }
                 store.requireNewest();
-                return follower.take().revision();
+                return follower.readAndAdopt().revision();
             });
         }
         return nextRead;
@@ -187,11 +206,11 @@ public final class StoreSource implements TopologySource {
     @Override
     public CompletionStage<Boolean> mayPublish() {
         AtomicBoolean allowed = new AtomicBoolean();
-        return later(() -> {
+        return submit(() -> {
                     allowed.set(store.mayReplace());
                     return current();
                 })
-                .thenApply(asked -> allowed.get());
+                .thenApply(ignored -> allowed.get());
     }
 
     @Override
@@ -203,31 +222,31 @@ public final class StoreSource implements TopologySource {
     @Override
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
-        return later(() -> publisher.propose(expectedVersion, next, command, noActiveNode));
+        return submit(() -> publisher.propose(expectedVersion, next, command, noActiveNode));
     }
 
-    /** Runs work by the scheduler. Listeners are notified before its stage completes. */
-    private CompletionStage<Revision> later(Supplier<Revision> work) {
-        CompletableFuture<Revision> done = new CompletableFuture<>();
-        waiting.add(done);
+    /** Runs a task on the scheduler. Listeners are notified before the returned stage completes. */
+    private CompletionStage<Revision> submit(Supplier<Revision> task) {
+        CompletableFuture<Revision> future = new CompletableFuture<>();
+        pendingFutures.add(future);
         if (follower.isClosed()) {
-            failWaiting();
+            failPending();
         } else {
-            scheduler.after(Duration.ZERO, () -> run(work, done));
+            scheduler.after(Duration.ZERO, () -> run(task, future));
         }
-        return done.minimalCompletionStage();
+        return future.minimalCompletionStage();
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // each stage is found by its identity
-    private void run(Supplier<Revision> work, CompletableFuture<Revision> done) {
-        if (waiting.remove(done)) {
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private void run(Supplier<Revision> task, CompletableFuture<Revision> future) {
+        if (pendingFutures.remove(future)) {
             try {
-                Revision result = work.get();
+                Revision result = task.get();
                 feed.tell();
-                done.complete(result);
+                future.complete(result);
             } catch (RuntimeException | Error e) {
                 feed.tell();
-                done.completeExceptionally(e);
+                future.completeExceptionally(e);
             }
         }
     }
@@ -235,17 +254,17 @@ public final class StoreSource implements TopologySource {
     @Override
     public void close() {
         follower.close();
-        failWaiting();
+        failPending();
         ownThread.close();
         store.close();
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // each stage is found by its identity
-    private void failWaiting() {
-        for (CompletableFuture<Revision> done : List.copyOf(waiting)) {
-            if (waiting.remove(done)) {
-                done.completeExceptionally(new IllegalStateException(
-                        name() + " is closed as a source: open it again; nothing was changed"));
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private void failPending() {
+        for (CompletableFuture<Revision> future : List.copyOf(pendingFutures)) {
+            if (pendingFutures.remove(future)) {
+                future.completeExceptionally(new IllegalStateException(
+                        "the topology source " + name() + " is closed: open it again; nothing was changed"));
             }
         }
     }

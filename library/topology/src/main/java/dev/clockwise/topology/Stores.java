@@ -8,20 +8,20 @@ import dev.clockwise.topology.store.ZooKeeperStore;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Finds stores by their names: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, or the path of a file. */
+/** Opens topology stores by name: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, or a file path. */
 public final class Stores {
 
     private Stores() {}
 
-    /** Whether a name is the path of a file. */
+    /** Returns whether the name is a file path rather than a URI. */
     public static boolean isFile(String name) {
         return !name.matches("(?s)[A-Za-z][A-Za-z0-9+]+://.*");
     }
 
     /**
-     * The store of that name, which the caller closes. Its servers may be unreachable.
+     * Opens the named store, even if its servers are currently unreachable. The caller must close it.
      *
-     * @throws IllegalArgumentException if the name is wrong
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static Store open(String name) {
         if (isFile(name)) {
@@ -38,12 +38,14 @@ public final class Stores {
             case "cluster" ->
                 throw new DocumentException(
                         "cluster://",
-                        "a Redis Cluster keeps its own topology, without a document or history: read it with clockwise check,"
-                                + " change it with clockwise move, or open it with ClusterSource in a program");
+                        "a Redis Cluster manages its own topology and has no topology document or"
+                                + " history: read it with clockwise check, change it with clockwise move, or open"
+                                + " it with ClusterSource in a program");
             default ->
                 throw new DocumentException(
-                        "the name of a topology",
-                        "must be a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (was " + scheme + "://): use one of them");
+                        "the topology location",
+                        "must be a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (was " + scheme
+                                + "://): use one of these forms");
         };
     }
 }

@@ -1,12 +1,13 @@
 package dev.clockwise.topology;
 
 /**
- * A listener's place at a source, until it is closed. Closing it is safe from any thread, also during a notification.
+ * The registration of a listener with a {@link TopologySource}. It can be closed from any thread, even during a
+ * notification.
  */
 @FunctionalInterface
 public interface Subscription extends AutoCloseable {
 
-    /** Ends it: no further notification begins. Does nothing the second time. */
+    /** Unregisters the listener, so that no further notification starts. Idempotent. */
     @Override
     void close();
 }

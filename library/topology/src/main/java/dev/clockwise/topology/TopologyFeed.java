@@ -3,7 +3,7 @@ package dev.clockwise.topology;
 import dev.clockwise.topology.TopologySource.Listener;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every {@link TopologySource} does with the topologies that it finds: keeps the last good one, lets no version run
- * back, and notifies the listeners.
+ * The logic shared by all {@link TopologySource} implementations: retains the last valid topology, ensures that
+ * versions never decrease, and notifies listeners.
  *
- * <p>Thread-safe. Finding ({@link #adopt}, {@link #fail}) and reporting ({@link #tell}) are two steps, so that a
- * source finds within its own locks and reports outside them. Listeners are informed by one thread at a time; one that is
- * slow delays the others but piles nothing up, as each hears of the latest state only.
+ * <p>Thread-safe. Recording an update ({@link #adopt}, {@link #fail}) is separate from notifying listeners
+ * ({@link #tell}), so a source can record while holding its own locks and notify after releasing them. One thread at a
+ * time calls the listeners. A slow listener delays the others but creates no backlog, because each listener receives
+ * only the latest state.
  */
 public final class TopologyFeed implements AutoCloseable {
 
@@ -31,9 +32,9 @@ public final class TopologyFeed implements AutoCloseable {
      */
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyFeed.class);
-    private static final int MOST_LOGGED = 64;
+    private static final int MAX_LOGGED_MESSAGES = 64;
 
-    /** A topology that holds, and the problem of the update after it, if that failed. */
+    /** The current revision and, if the latest update failed, its exception. */
     private record State(Revision revision, @Nullable RuntimeException problem) {}
 
     private final class Subscriber implements Subscription {
@@ -58,20 +59,20 @@ public final class TopologyFeed implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile State state;
 
-    /** The problems that were logged since the last good document. */
-    private final Set<String> logged = new HashSet<>();
+    /** The failure messages logged since the last valid document. */
+    private final Set<String> loggedMessages = new HashSet<>();
 
     /**
-     * A feed that begins with a topology.
+     * Creates a feed with an initial revision.
      *
-     * @param name what messages call the source
+     * @param name the name of the source, for use in messages
      */
-    public TopologyFeed(String name, Revision first) {
+    public TopologyFeed(String name, Revision initial) {
         this.name = name;
-        this.state = new State(first, null);
+        this.state = new State(initial, null);
     }
 
-    /** The last good topology. */
+    /** Returns the last valid revision. */
     public Revision current() {
         return state.revision;
     }
@@ -85,57 +86,68 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     /**
-     * Takes a topology that was found: it holds from now on if its version is above that of the current one, and changes
-     * nothing if it equals it.
+     * Makes the revision current if its version is higher than the current one. An identical revision leaves the
+     * current one in place.
      *
-     * @throws DocumentException if its version is lower, or the same with another content; the current one stays
+     * @throws DocumentException if the version is lower, or is equal but the content differs; the current revision is
+     *     kept
      */
-    public void adopt(Revision found) {
-        adopt(found, null);
+    public void adopt(Revision candidate) {
+        adopt(candidate, null);
     }
 
-    /** The same, but {@code remaining} is a problem that a good document does not end. */
-    synchronized void adopt(Revision found, @Nullable RuntimeException remaining) {
+    /**
+     * Like {@link #adopt(Revision)}, but keeps reporting {@code ongoingFailure}, a failure that a valid document does
+     * not resolve.
+     */
+    synchronized void adopt(Revision candidate, @Nullable RuntimeException ongoingFailure) {
         Revision current = state.revision;
-        boolean same = found.equals(current);
-        if (found.version() <= current.version() && !same) {
-            throw refused(current, found);
+        boolean same = candidate.equals(current);
+        if (candidate.version() <= current.version() && !same) {
+            throw staleVersionError(current, candidate);
         }
-        if (remaining != null) {
-            fail(remaining);
+        if (ongoingFailure != null) {
+            fail(ongoingFailure);
         } else if (state.problem != null) {
-            LOG.info("{} is good again, at version {}", name, found.version());
-            logged.clear();
+            LOG.info("{} has recovered, at version {}", name, candidate.version());
+            loggedMessages.clear();
         }
-        state = new State(same ? current : found, remaining == null ? null : state.problem);
+        state = new State(same ? current : candidate, ongoingFailure == null ? null : state.problem);
     }
 
-    /** Whoever has only ever written an epoch gets a message about the epoch. */
-    private DocumentException refused(Revision current, Revision found) {
+    /**
+     * Builds the error for a version that did not increase. It refers to the epoch if the documents do not use separate
+     * versions.
+     */
+    private DocumentException staleVersionError(Revision current, Revision candidate) {
         boolean onlyEpochs = current.version() == current.topology().epoch()
-                && found.version() == found.topology().epoch();
+                && candidate.version() == candidate.topology().epoch();
         String field = onlyEpochs ? "epoch" : "version";
         String problem;
-        if (found.version() < current.version()) {
-            problem = field + " must not run back from " + current.version() + " (was " + found.version() + ")";
-        } else if (found.topology().epoch() > current.topology().epoch()) {
-            problem = "a change must raise the version, not only the epoch (was still version " + found.version() + ")";
+        if (candidate.version() < current.version()) {
+            problem = field + " must not decrease from " + current.version() + " (was " + candidate.version() + ")";
+        } else if (candidate.topology().epoch() > current.topology().epoch()) {
+            problem = "a change must raise the version, not only the epoch (was still version " + candidate.version()
+                    + ")";
         } else {
-            problem = "a change must raise the " + field + " (was " + found.version() + " with another content)";
+            problem = "a change must raise the " + field + " (was still " + candidate.version()
+                    + ", with different content)";
         }
         String remedy = current.version() == Long.MAX_VALUE
-                ? "no higher " + field + " exists, so " + Wording.startLower(field)
+                ? "no higher " + field + " exists, so " + Formatting.resetInstructions(field)
                 : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
-        return new DocumentException(name, problem + ": " + remedy); // the log adds which topology stays in use
+        return new DocumentException(name, problem + ": " + remedy); // fail() logs which version stays in use
     }
 
-    /** Notes that an update failed; the current revision stays. A problem that lasts is logged and reported once. */
+    /**
+     * Records a failed update and keeps the current revision. A persistent failure is logged and reported only once.
+     */
     public synchronized void fail(RuntimeException problem) {
         String message = String.valueOf(problem.getMessage());
-        if (logged.size() == MOST_LOGGED) {
-            logged.clear();
+        if (loggedMessages.size() == MAX_LOGGED_MESSAGES) {
+            loggedMessages.clear();
         }
-        if (logged.add(message)) {
+        if (loggedMessages.add(message)) {
             LOG.warn("topology update failed, version {} stays in use: {}", state.revision.version(), message);
         }
         if (state.problem == null || !message.equals(state.problem.getMessage())) {
@@ -143,7 +155,10 @@ public final class TopologyFeed implements AutoCloseable {
         }
     }
 
-    /** Informs every listener what it has not heard, unless another call is doing so and will. Call it outside locks. */
+    /**
+     * Notifies each listener of any state it has not yet received. If another call is already notifying, that call
+     * delivers the update instead. Must be called without holding locks.
+     */
     public void tell() {
         if (pending.getAndIncrement() > 0) {
             return;
@@ -151,42 +166,42 @@ public final class TopologyFeed implements AutoCloseable {
         int seen = 1;
         do {
             for (Subscriber subscriber : subscriptions) {
-                report(subscriber, state);
+                notifySubscriber(subscriber, state);
             }
             seen = pending.addAndGet(-seen);
         } while (seen > 0);
     }
 
-    private static void report(Subscriber subscriber, State state) {
+    private static void notifySubscriber(Subscriber subscriber, State state) {
         boolean isNew = subscriber.version < state.revision.version();
         if (isNew) {
             subscriber.version = state.revision.version();
-            call(subscriber, listener -> listener.onRevision(state.revision));
+            invokeListener(subscriber, listener -> listener.onRevision(state.revision));
         }
         RuntimeException problem = state.problem;
         if (subscriber.problem != problem) {
             subscriber.problem = problem;
             if (problem != null) {
-                call(subscriber, listener -> listener.onError(problem));
+                invokeListener(subscriber, listener -> listener.onError(problem));
             } else if (!isNew) {
-                call(subscriber, Listener::onRecovery);
+                invokeListener(subscriber, Listener::onRecovery);
             }
         }
     }
 
-    private static void call(Subscriber subscriber, Consumer<Listener> call) {
+    private static void invokeListener(Subscriber subscriber, Consumer<Listener> callback) {
         if (subscriber.closed) {
             return;
         }
         try {
-            call.accept(subscriber.listener);
+            callback.accept(subscriber.listener);
         } catch (Throwable e) {
-            // Even an Error: if it came through here, nobody would be notified any more.
-            LOG.error("a topology listener failed, the others go on", e);
+            // Catch Errors too: if one escaped, no listener would ever be notified again.
+            LOG.error("a topology listener failed; continuing with the remaining listeners", e);
         }
     }
 
-    /** Ends all subscriptions. */
+    /** Closes all subscriptions. */
     @Override
     public void close() {
         subscriptions.forEach(Subscriber::close);

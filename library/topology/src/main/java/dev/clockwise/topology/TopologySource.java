@@ -10,102 +10,106 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The one place from which all routers learn the current topology, and through which it is changed.
+ * Provides the current topology, notifies listeners of changes, and publishes new versions.
  *
- * <p>Versions never run back: a source adopts a topology only when its version is above that of the one it holds. An update
- * that cannot be read, or breaks this rule, is reported to listeners and the last good topology stays. Thread-safe.
+ * <p>Versions never decrease: a source adopts a topology only if its version is higher than the current one. An update
+ * that is unreadable or violates this rule is reported to listeners, and the last valid topology stays in use.
+ * Thread-safe.
  */
 public interface TopologySource extends AutoCloseable {
 
     /**
-     * Follows {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY} or a file. {@link StoreSource#builder} has more options.
+     * Opens a source that watches {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY} or a file. Use
+     * {@link StoreSource#builder} for more options.
      *
-     * @throws DocumentException if the store cannot be read or holds no topology
+     * @throws DocumentException if the store cannot be read or contains no topology
      */
     static StoreSource open(String name) {
         return StoreSource.builder(Stores.open(name)).open();
     }
 
     /**
-     * Follows a file.
+     * Opens a source that watches a file.
      *
-     * @throws DocumentException if it cannot be read or holds no topology
+     * @throws DocumentException if the file cannot be read or contains no topology
      */
     static StoreSource open(Path file) {
         return StoreSource.builder(new FileStore(file)).open();
     }
 
     /**
-     * Hears of changes. A source informs its listeners one after the other; what one of them throws is logged and
-     * disturbs neither the source nor the others. A listener may call its source.
+     * Receives topology changes. Listeners are called sequentially. An exception thrown by a listener is logged and
+     * affects neither the source nor other listeners. A listener may call back into its source.
      */
     @FunctionalInterface
     interface Listener {
 
         /**
-         * A topology holds from now on. Versions rise from call to call; one that was replaced before it could be reported is
-         * left out.
+         * Called when a revision becomes current. Versions increase from call to call; a revision that is superseded
+         * before it can be delivered is skipped.
          */
         void onRevision(Revision revision);
 
         /**
-         * An update failed, and the topology reported last still holds. A {@link StoreException} means that the store is unreachable.
-         * Does nothing by default; sources log it as well.
+         * Called when an update fails. The last delivered revision remains current. A {@link StoreException} means that
+         * the store is unreachable. Does nothing by default; the source also logs the failure.
          */
         default void onError(RuntimeException problem) {}
 
         /**
-         * What is there is the topology reported last again, after an update that failed. Does nothing by default; sources
-         * log it as well.
+         * Called after a failed update, once the store again provides the last delivered revision. Does nothing by
+         * default; the source also logs the recovery.
          */
         default void onRecovery() {}
     }
 
-    /** The topology that this source holds: what it last read or published itself. Does not wait, O(1). */
+    /** Returns the revision that this source last read or published. Non-blocking and O(1). */
     Revision current();
 
-    /** What messages call this source. It holds no secret. */
+    /** Returns the name of this source for use in messages. It contains no credentials. */
     String name();
 
-    /** Asks the store itself, after this call. The stage fails if the store is unreachable or its document is refused. */
+    /** Starts a fresh read of the store. The stage fails if the store is unreachable or its document is rejected. */
     CompletionStage<Revision> read();
 
     /**
-     * Like {@link #read}, and it proves that nothing newer was published before this call. Fences are written by it. So it
-     * fails for a source that has only a copy that may be late, such as a mounted ConfigMap.
+     * Like {@link #read}, but guarantees that no newer revision was published before this call, as fencing requires.
+     * Fails if the source only has access to a copy that may lag, such as a mounted ConfigMap.
      */
     default CompletionStage<Revision> readNewest() {
         return read();
     }
 
     /**
-     * Whether this process has the right to publish. It changes nothing. The stage fails if that is unknown, which is the
-     * default.
+     * Checks whether this process has permission to publish, without changing anything. The stage fails if this cannot
+     * be determined, as it does in the default implementation.
      */
     default CompletionStage<Boolean> mayPublish() {
-        return CompletableFuture.failedStage(new UnsupportedOperationException(name() + " does not report its rights"));
+        return CompletableFuture.failedStage(
+                new UnsupportedOperationException(name() + " does not support permission checks"));
     }
 
-    /** Whether others may publish while this process cannot read the store. That is not so for a file. */
+    /** Returns whether other processes can publish while this one cannot reach the store. False for a file. */
     boolean isRemote();
 
-    /** All that the history still has, oldest first. The last entry is the current one. Waits for the store. */
+    /** Returns all retained history entries, oldest first, ending with the current version. Blocks on the store. */
     default List<HistoryEntry> history() {
         return history(0, Long.MAX_VALUE);
     }
 
     /**
-     * The entries from one version to another, both included. Waits for the store.
+     * Returns the history entries in an inclusive version range. Blocks on the store.
      *
      * @throws StoreException if the store is unreachable
      */
     List<HistoryEntry> history(long first, long last);
 
     /**
-     * Informs the listener the current topology, then each that follows it, until the subscription or the source is
-     * closed.
+     * Registers a listener, which receives the current revision and then later ones until the subscription or the
+     * source is closed.
      *
-     * <p>The first call comes at once where no other listener is being informed, else soon after, on that thread.
+     * <p>The first notification is synchronous, unless another notification is in progress. In that case the notifying
+     * thread delivers it shortly afterwards.
      */
     Subscription watch(Listener listener);
 
@@ -115,27 +119,28 @@ public interface TopologySource extends AutoCloseable {
     }
 
     /**
-     * Publishes a topology if the source is still at the version expected. Of all who propose at one version, on all
-     * machines, at most one succeeds.
+     * Publishes a topology if the source is still at the expected version. Of all proposals that expect the same
+     * version, on any machine, at most one succeeds.
      *
-     * <p>On success the stage gives the topology published, and {@link #current()} is that or a later one. Otherwise it
-     * fails, and nothing was changed except where the problem says that this is unknown:
+     * <p>On success the stage completes with the published revision, and {@link #current()} returns that revision or a
+     * later one. On failure nothing has changed, unless the exception says that the outcome is unknown. The stage can
+     * fail with:
      *
      * <ul>
-     *   <li>{@link VersionConflictException}: the source is at another version, which {@link #current()} has reached by
-     *       then.
-     *   <li>{@link IllegalArgumentException}: {@code next} is not above {@code expectedVersion}, has too low an epoch, has no
-     *       active node, or cannot be written or placed; its subclass {@link DocumentException}: the store cannot be
-     *       read or written.
-     *   <li>{@link IllegalStateException}: the source is closed.
+     *   <li>{@link VersionConflictException} if the source is at a different version, which {@link #current()} then
+     *       reflects.
+     *   <li>{@link IllegalArgumentException} if the version of {@code next} is not above {@code expectedVersion}, its
+     *       epoch is too low, it has no active node, or it cannot be serialized or turned into a placement.
+     *   <li>{@link DocumentException}, a subclass of the above, if the store cannot be read or written.
+     *   <li>{@link IllegalStateException} if the source is closed.
      * </ul>
      *
-     * @param next mostly {@code current().then(topology)}
-     * @param command what the history reports as the cause; passwords in it are left out
+     * @param next the revision to publish, usually {@code current().then(topology)}
+     * @param command the cause to record in the history; passwords are removed from it
      */
     CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode);
 
-    /** Stops watching: listeners hear nothing more, {@link #current()} stays as it is. Does nothing the second time. */
+    /** Stops watching the store and notifying listeners. {@link #current()} keeps its last value. Idempotent. */
     @Override
     void close();
 }

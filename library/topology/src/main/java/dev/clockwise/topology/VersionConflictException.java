@@ -1,10 +1,13 @@
 package dev.clockwise.topology;
 
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 
-/** A change that was refused because another one came first. It carries what the others published. Immutable. */
+/**
+ * Thrown when a change is rejected because another change was published first. Carries the conflicting revisions.
+ * Immutable.
+ */
 public final class VersionConflictException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -13,17 +16,17 @@ public final class VersionConflictException extends RuntimeException {
     private final transient Revision actual;
     private final transient List<HistoryEntry> since;
 
-    /** A refusal by the source with that name. */
+    /** Creates an exception for a conflict in the named source. */
     public VersionConflictException(String source, long expected, Revision actual, List<HistoryEntry> since) {
-        super(Wording.plain(source) + ": the topology must be at version " + expected
-                + " for this change (was at version " + actual.version() + author(since)
-                + "): read it again and decide anew; nothing was changed");
+        super(Formatting.escape(source) + ": the topology must be at version " + expected
+                + " for this change (was at version " + actual.version() + describeLastChange(since)
+                + "): review the current topology and try again; nothing was changed");
         this.expected = expected;
         this.actual = actual;
         this.since = List.copyOf(since);
     }
 
-    private static String author(List<HistoryEntry> since) {
+    private static String describeLastChange(List<HistoryEntry> since) {
         if (since.isEmpty()) {
             return "";
         }
@@ -31,17 +34,17 @@ public final class VersionConflictException extends RuntimeException {
         return ", by " + last.who() + ": " + last.command();
     }
 
-    /** The version that the change was meant for. */
+    /** Returns the version that the change was based on. */
     public long expected() {
         return expected;
     }
 
-    /** What the store held instead. */
+    /** Returns the revision that the store actually contained. */
     public Revision actual() {
         return actual;
     }
 
-    /** What was published after the expected version, oldest first, as far as the history reports it. */
+    /** Returns the retained history entries published after the expected version, oldest first. */
     public List<HistoryEntry> since() {
         return since;
     }

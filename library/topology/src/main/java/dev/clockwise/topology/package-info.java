@@ -1,9 +1,11 @@
 /**
- * Where a program gets its topology. Start at {@link TopologySource}: read it, watch it, or propose the next one.
- * A proposal that comes too late fails with {@link VersionConflictException}.
- * {@link StoreSource} follows any store that {@link Stores} opens. {@link TopologyFeed} holds the last good revision.
- * Packages {@code store} and {@code file} keep documents, and {@code document} reads and writes their text.
- * Package {@code json} writes the JSON that the command and the server share, and {@code text} has shared wording.
+ * Loads, watches and publishes topologies. Start with {@link TopologySource}. A proposal based on an outdated version
+ * fails with {@link VersionConflictException}. {@link StoreSource} watches any store that {@link Stores} opens, and
+ * {@link TopologyFeed} retains the last valid revision.
+ *
+ * <p>The {@code store} and {@code file} packages persist documents, and {@code document} parses and serializes them.
+ * The {@code json} package writes the JSON shared by the CLI and the server, and {@code text} contains shared message
+ * formatting.
  */
 @NullMarked
 package dev.clockwise.topology;

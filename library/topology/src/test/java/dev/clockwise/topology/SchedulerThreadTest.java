@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SchedulerThreadTest {
 
     @Test
-    void aStepThatFailsDoesNotEndTheThread() throws Exception {
+    void failingTaskDoesNotStopTheThread() throws Exception {
         try (SchedulerThread scheduler = new SchedulerThread("under-test")) {
             CompletableFuture<Thread> ran = new CompletableFuture<>();
             scheduler.after(Duration.ZERO, () -> {
@@ -25,7 +25,7 @@ class SchedulerThreadTest {
     }
 
     @Test
-    void stepsAreDroppedOnceItIsClosed() throws Exception {
+    void tasksAreDiscardedAfterClose() throws Exception {
         SchedulerThread scheduler = new SchedulerThread("under-test");
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         CompletableFuture<Boolean> late = new CompletableFuture<>();

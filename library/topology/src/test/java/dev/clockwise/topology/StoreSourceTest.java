@@ -119,7 +119,7 @@ class StoreSourceTest {
     }
 
     @Test
-    void aRestartBeginsWithTheCopyAndComesBackByItself() throws IOException {
+    void restartUsesLocalCopyUntilStoreRecovers() throws IOException {
         put(at(7));
         start();
         put(at(8));
@@ -136,11 +136,11 @@ class StoreSourceTest {
     }
 
     @Test
-    void aWipedRestoredOrCorruptStoreTakesNobodyBack() {
+    void wipedRestoredOrCorruptStoreNeverLowersTheVersion() {
         put(at(7).withVersion(20));
         RecordingListener running = start();
         store.content = Optional.empty();
-        assertThat(start().problems()).singleElement().asString().contains("holds no topology", "above 20");
+        assertThat(start().problems()).singleElement().asString().contains("contains no topology", "above 20");
         put("nonsense");
         assertThat(start().versions()).containsExactly(20L);
         put(at(5));
@@ -152,7 +152,7 @@ class StoreSourceTest {
     }
 
     @Test
-    void aBrokenWatchIsToldUntilItWorksAgain() {
+    void brokenWatchIsReportedUntilItRecovers() {
         put(at(7));
         RecordingListener listener = start();
         store.watchers.get(0).onAway(new StoreException("memory", "is away"));
@@ -175,7 +175,7 @@ class StoreSourceTest {
     }
 
     @Test
-    void aCopyThatFailsStopsNothing() throws IOException {
+    void localCopyFailureDoesNotBlockUpdates() throws IOException {
         Path copy = Files.writeString(new LocalCopy(folder, "memory").file(), "nonsense");
         put(at(7));
         assertThat(start().versions()).containsExactly(7L);
@@ -192,10 +192,7 @@ class StoreSourceTest {
             source.propose(version, at(version + 1), "next");
         }
         scheduler.run();
-        assertThat(store.versions())
-                .hasSize(History.MOST_ENTRIES)
-                .startsWith(5L)
-                .endsWith(260L);
+        assertThat(store.versions()).hasSize(History.MAX_ENTRIES).startsWith(5L).endsWith(260L);
         assertThatThrownBy(() -> StoreSource.create(store, at(1), "again", true))
                 .isInstanceOf(VersionConflictException.class);
         put("nonsense");
@@ -207,7 +204,7 @@ class StoreSourceTest {
     }
 
     @Test
-    void readsThatWaitTogetherAskTheStoreOnce() {
+    void queuedReadsShareOneStoreRequest() {
         put(at(7));
         StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
         int before = store.reads;
@@ -225,7 +222,7 @@ class StoreSourceTest {
     private static final Revision HOLDING = COPYING.thenHolding(Instant.EPOCH);
 
     @Test
-    void theNextStepOfAMoveOnlyWritesAndStillSeesAConflict() {
+    void nextMoveStepSkipsReadsButDetectsConflicts() {
         put(at(7));
         StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
         source.propose(7, COPYING, "move");
@@ -254,7 +251,7 @@ class StoreSourceTest {
     }
 
     @Test
-    void aDocumentFromTheWatchNeedsNoReadAndALateOneIsNoProblem() {
+    void watchEventIsAdoptedWithoutReadAndOutdatedEventIsHarmless() {
         put(at(7));
         Store.Content late = store.content.orElseThrow();
         RecordingListener listener = start();
@@ -292,7 +289,7 @@ class StoreSourceTest {
 
     /** An interrupt shows that the read waits, without measuring a time. */
     @Test
-    void aFileThatIsNewIsNotReadBeforeItRests() throws IOException {
+    void changedFileIsNotReadUntilStable() throws IOException {
         Path file = folder.resolve("topology.yaml");
         try (FileStore watched = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
             Files.writeString(file, TopologyDocument.write(at(7), DocumentFormat.YAML));
@@ -300,7 +297,7 @@ class StoreSourceTest {
             Files.move(file, folder.resolve("old.yaml"));
             Files.writeString(file, "the first half");
             Thread.currentThread().interrupt();
-            assertThatThrownBy(watched::read).hasMessageContaining("while it waited");
+            assertThatThrownBy(watched::read).hasMessageContaining("while waiting");
         } finally {
             Thread.interrupted();
         }

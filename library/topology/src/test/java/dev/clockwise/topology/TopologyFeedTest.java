@@ -28,7 +28,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void nothingIsToldUntilAskedTo() {
+    void listenersAreNotNotifiedUntilTellIsCalled() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
         feed.adopt(at(8));
@@ -39,7 +39,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void whatWasReplacedBeforeItWasToldIsLeftOut() {
+    void supersededRevisionIsSkipped() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
         feed.adopt(at(8));
@@ -52,16 +52,17 @@ class TopologyFeedTest {
     void epochsOnlyRise() {
         assertThatThrownBy(() -> feed.adopt(at(6)))
                 .isInstanceOf(DocumentException.class)
-                .hasMessage("source: epoch must not run back from 7 (was 6): set it to 8 or more");
+                .hasMessage("source: epoch must not decrease from 7 (was 6): set it to 8 or more");
         assertThatThrownBy(() -> feed.adopt(Revision.of(at(8).topology().withEpoch(7))))
-                .hasMessage("source: a change must raise the epoch (was 7 with another content): set it to 8 or more");
+                .hasMessage(
+                        "source: a change must raise the epoch (was still 7, with different content): set it to 8 or more");
         Revision same = feed.current();
         feed.adopt(at(7));
         assertThat(feed.current()).isSameAs(same);
     }
 
     @Test
-    void aProblemIsToldOnceAndAgainWhenItComesBack() {
+    void failureIsReportedOncePerOccurrence() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
         feed.fail(new DocumentException("source", "first"));
@@ -77,7 +78,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void aProblemThatIsGoneIsToldOnceUnlessATopologyTellsIt() {
+    void recoveryIsReportedOnceUnlessANewRevisionArrives() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
         publish(7);
@@ -95,7 +96,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void aListenerThatComesLateHearsOfTheProblemThatStands() {
+    void lateListenerReceivesOngoingFailure() {
         feed.fail(new DocumentException("source", "still bad"));
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
@@ -104,7 +105,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void evenAnErrorDisturbsNobody() {
+    void errorThrownByListenerDoesNotAffectOthers() {
         feed.watch(topology -> {
             throw new AssertionError("thrown by a test");
         });
@@ -116,7 +117,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void aChangeMadeByAListenerIsToldAfterTheOneItHeard() {
+    void changeMadeByListenerIsDeliveredAfterCurrentNotification() {
         List<String> heard = new ArrayList<>();
         feed.watch(topology -> {
             heard.add("first " + topology.version());
@@ -146,7 +147,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void manyThreadsTellEachListenerEpochsThatRiseUpToTheLast() throws InterruptedException {
+    void concurrentUpdatesDeliverIncreasingEpochsEndingWithLatest() throws InterruptedException {
         List<RecordingListener> listeners =
                 IntStream.range(0, 4).mapToObj(i -> new RecordingListener()).toList();
         CountDownLatch start = new CountDownLatch(1);

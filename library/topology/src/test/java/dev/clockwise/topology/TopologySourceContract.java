@@ -80,7 +80,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void holdsWhatTheStoreHolds() throws Exception {
+    void currentReturnsTheStoredRevision() throws Exception {
         assertThat(source(at(7)).current()).isEqualTo(at(7));
     }
 
@@ -97,7 +97,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void ofTwoProposalsAtOneVersionOneIsPublished() throws Exception {
+    void onlyOneOfTwoProposalsForSameVersionSucceeds() throws Exception {
         TopologySource source = source(at(7));
         TopologySource other = another();
         published(source.propose(7, at(8), "test"));
@@ -115,7 +115,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void proposalsMustExpectTheVersionThatHolds() throws Exception {
+    void rejectsProposalWithWrongExpectedVersion() throws Exception {
         TopologySource source = source(at(7));
         assertThat(refused(source.propose(6, at(7), "test"))).isInstanceOf(VersionConflictException.class);
         assertThat(refused(source.propose(8, at(9), "test"))).isInstanceOf(VersionConflictException.class);
@@ -128,7 +128,7 @@ public abstract class TopologySourceContract {
         for (long epoch : new long[] {0, 7}) {
             assertThat(refused(source.propose(7, at(epoch), "test")))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("version above the expected 7 (was " + epoch + ")");
+                    .hasMessageContaining("version above the expected version 7 (was " + epoch + ")");
         }
         assertThat(refused(source.propose(Long.MAX_VALUE, at(0), "test"))).isInstanceOf(IllegalArgumentException.class);
         assertThat(source.current()).isEqualTo(at(7));
@@ -136,12 +136,12 @@ public abstract class TopologySourceContract {
 
     /** Case 4: publishing a topology in which no node is active needs force. */
     @Test
-    void aTopologyWithoutActiveNodeMustBeMeant() throws Exception {
+    void topologyWithoutActiveNodeRequiresExplicitPermission() throws Exception {
         TopologySource source = source(at(7));
         Revision none = at(7).then(Topology.of(Node.of("a").withWeight(0)));
         assertThat(refused(source.propose(7, none, "test")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("must have an active node (has none of 1)");
+                .hasMessageContaining("must have an active node (0 of 1 are active)");
         assertThat(refused(source.propose(7, at(7).then(Topology.of()), "test")))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(source.current()).isEqualTo(at(7));
@@ -151,17 +151,17 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void whatCouldNotBeReadBackIsNotPublished() throws Exception {
+    void rejectsProposalThatCannotBeReadBack() throws Exception {
         TopologySource source = source(at(7));
         Revision tooLarge = at(7).then(at(7).topology().with(Node.of("a").withWeight(1_000_000)));
         assertThat(refused(source.propose(7, tooLarge, "test")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a ring has at most 1048576 points");
+                .hasMessageContaining("a ring may have at most 1048576 points");
         assertThat(another().current()).isEqualTo(at(7));
     }
 
     @Test
-    void listenersHearTheCurrentTopologyFirstAndThenEachThatFollows() throws Exception {
+    void listenerReceivesCurrentRevisionThenUpdates() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
@@ -204,7 +204,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void epochsDoNotRunBack() throws Exception {
+    void rejectsDecreasingEpoch() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
@@ -213,10 +213,10 @@ public abstract class TopologySourceContract {
         assertThat(listener.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem)
-                        .hasMessageEndingWith("epoch must not run back from 7 (was 5): set it to 8 or more"));
+                        .hasMessageEndingWith("epoch must not decrease from 7 (was 5): set it to 8 or more"));
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(refused(source.propose(5, at(6), "test"))).hasMessageContaining("epoch must not run back");
-        assertThat(refused(source.propose(7, at(8), "test"))).hasMessageContaining("epoch must not run back");
+        assertThat(refused(source.propose(5, at(6), "test"))).hasMessageContaining("epoch must not decrease");
+        assertThat(refused(source.propose(7, at(8), "test"))).hasMessageContaining("epoch must not decrease");
     }
 
     @Test
@@ -229,7 +229,7 @@ public abstract class TopologySourceContract {
         assertThat(listener.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem)
-                        .hasMessageContaining("a change must raise the epoch (was 7 with another content)"));
+                        .hasMessageContaining("a change must raise the epoch (was still 7, with different content)"));
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(refused(source.propose(7, at(8), "test")))
                 .as("a proposal does not overwrite what somebody wrote by hand")
@@ -237,7 +237,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void theSameTopologySpelledAnotherWayIsNoChange() throws Exception {
+    void reformattedDocumentIsNotAChange() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
@@ -248,7 +248,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void aListenerThatFailsDisturbsNobody() throws Exception {
+    void failingListenerDoesNotAffectOthers() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener before = new RecordingListener();
         RecordingListener after = new RecordingListener();
@@ -281,7 +281,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void aClosedSubscriptionHearsNothing() throws Exception {
+    void closedSubscriptionReceivesNoUpdates() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         Subscription subscription = source.watch(listener);
@@ -294,7 +294,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void aClosedSourceStaysAsItIs() throws Exception {
+    void closedSourceKeepsItsLastRevision() throws Exception {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
@@ -311,7 +311,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void whoReadsAndProposesInTurnLosesNoChange() throws Exception {
+    void readThenProposeLoopLosesNoChange() throws Exception {
         Topology start = Topology.of(Node.of("n0"));
         TopologySource first = source(Revision.of(start));
         TopologySource second = another();
@@ -353,19 +353,19 @@ public abstract class TopologySourceContract {
                 .isEqualTo(Revision.of(8, at(8).topology().withEpoch(7)));
         Topology more = moved.topology().plus(Node.of("c"));
         assertThat(refused(source.propose(8, Revision.of(9, more.withEpoch(7)), "add")))
-                .hasMessageContaining("epoch 8 or more");
+                .hasMessageContaining("epoch 8 or higher");
         assertThat(published(source.propose(8, moved.then(more), "add"))).isEqualTo(Revision.of(9, more.withEpoch(8)));
     }
 
     @Test
-    void whoRaisesOnlyTheEpochIsToldOfTheVersion() throws Exception {
+    void raisingOnlyTheEpochReportsVersionError() throws Exception {
         TopologySource source = source(at(7).withVersion(20));
         store(TopologyDocument.write(at(8).withVersion(20), DocumentFormat.YAML));
         assertThat(refused(source.read())).hasMessageContainingAll("not only the epoch", "write version: 21 or more");
     }
 
     @Test
-    void theHistoryTellsEachVersionWithoutPasswords() throws Exception {
+    void historyRecordsEachVersionWithoutPasswords() throws Exception {
         published(source(at(7)).propose(7, at(8), "plan -t zk://me:s3 c@t@h/p --address c=redis://:s3cret@h:1"));
         store(TopologyDocument.write(at(10), DocumentFormat.YAML));
         List<HistoryEntry> history = another().history();

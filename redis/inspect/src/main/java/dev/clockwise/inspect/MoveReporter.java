@@ -2,7 +2,7 @@ package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.inspect.client.ProbeConnections;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.NodeOptions;
 import java.time.Duration;
@@ -13,42 +13,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a mover's {@link MoveReport} at a few nodes, for the page of the routers. A failure is ignored. Thread-safe. */
+/**
+ * Publishes a {@link MoveReport} on a few nodes, where routers read it for their web UI. Failures are ignored.
+ * Thread-safe.
+ */
 public final class MoveReporter implements AutoCloseable {
 
-    /** A router looks at one of so many nodes. */
-    private static final int NODES = 3;
+    /** The report is published on this many nodes; a router reads any one of them. */
+    private static final int REPORT_NODE_COUNT = 3;
 
-    private static final int EVERY_MILLIS = 250;
+    private static final int INTERVAL_MILLIS = 250;
 
-    private final Probes probes;
+    private final ProbeConnections probes;
     private final List<Node> nodes;
-    private final Map<Node, CompletableFuture<?>> sent = new HashMap<>();
+    private final Map<Node, CompletableFuture<?>> lastRequests = new HashMap<>();
     private volatile @Nullable MoveReport report;
 
-    /** Shows reports at these nodes. They should include the {@link #nodesOf nodes of} each topology of the move. */
+    /**
+     * Creates a reporter for the given nodes, which should include {@link #nodesOf} for both the old and the new
+     * topology.
+     */
     public MoveReporter(List<Node> nodes, NodeOptions options) {
-        probes = new Probes(options);
+        probes = new ProbeConnections(options);
         this.nodes = nodes.stream().distinct().toList();
-        Future<?> unused = BackgroundTasks.repeat(probes.loop(), Duration.ofMillis(EVERY_MILLIS), this::send);
+        Future<?> unused = BackgroundTasks.repeat(probes.loop(), Duration.ofMillis(INTERVAL_MILLIS), this::send);
     }
 
-    /** The nodes of a topology at which reports are shown. */
+    /** Returns the nodes of a topology on which reports are published. */
     public static List<Node> nodesOf(Topology topology) {
-        return topology.nodes().stream().filter(Node::isActive).limit(NODES).toList();
+        return topology.nodes().stream()
+                .filter(Node::isActive)
+                .limit(REPORT_NODE_COUNT)
+                .toList();
     }
 
-    /** Shows this from now on. It does not wait. */
-    public void show(MoveReport latest) {
+    /** Sets the report to publish from now on. Does not block. */
+    public void publish(MoveReport latest) {
         report = latest;
     }
 
     private void send() {
         MoveReport latest = report;
         for (Node node : nodes) {
-            CompletableFuture<?> last = sent.get(node);
+            CompletableFuture<?> last = lastRequests.get(node);
             if (latest != null && (last == null || last.isDone())) {
-                sent.put(node, probes.to(node).ask("CLIENT", "SETNAME", latest.name()));
+                lastRequests.put(node, probes.clientFor(node).execute("CLIENT", "SETNAME", latest.toClientName()));
             }
         }
     }

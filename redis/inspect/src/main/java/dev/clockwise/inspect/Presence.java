@@ -2,7 +2,7 @@ package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.nio.charset.StandardCharsets;
@@ -16,50 +16,53 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router serves at a node. It is the name of a connection, so {@code CLIENT LIST} shows it, and it goes when the
- * router goes.
+ * A router's announcement, on one node, of the topology it serves. It is encoded in a connection name, so it can be
+ * read with {@code CLIENT LIST} and disappears when the router exits.
  *
- * @param router the name of the router's other connections
- * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
- * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
- * @param addresses a digest of the hosts and ports of all its nodes
- * @param writesStore whether the router may publish a topology; null if that is unknown
- * @param replicates whether it can serve a replicated topology
+ * @param router the name that the router uses for its other connections
+ * @param role the result of {@link #roleOf} for this node, or {@link #CHANGING} or {@link #UNREPORTED}
+ * @param rerouteTtlMillis the TTL of keys that the router writes to fallback nodes; 0 if it does not reroute
+ * @param addressDigest a digest of the hosts and ports of all its nodes
+ * @param canPublish whether the router may publish a topology; null if unknown
+ * @param supportsReplication whether the router can serve a replicated topology
  */
 public record Presence(
         String router,
-        String serves,
+        String role,
         long version,
-        long standInMillis,
-        String addresses,
-        @Nullable Boolean writesStore,
-        boolean replicates) {
+        long rerouteTtlMillis,
+        String addressDigest,
+        @Nullable Boolean canPublish,
+        boolean supportsReplication) {
+    /** The role reported while the router is switching to a new topology. */
     public static final String CHANGING = "changing";
 
-    /** The router is connected, but it shows no presence record. */
-    public static final String UNTOLD = "";
+    /** The role used for a router that is connected but has no presence record. */
+    public static final String UNREPORTED = "";
 
     private static final Pattern NAME =
             Pattern.compile("(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
                     + "(?:,store:(\\w+))?(,can:replicate)?)?");
 
-    /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
-    public static String role(Topology topology, Node node) {
+    /** Returns a digest of the placement and the node id. Servers with equal roles own the same keys. */
+    public static String roleOf(Topology topology, Node node) {
         return UUID.nameUUIDFromBytes(
                         (topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 
-    /** Passwords are left out: others can read the digest. */
-    public static String addresses(Topology topology) {
-        return Integer.toHexString(
-                topology.nodes().stream().map(Nodes::place).toList().hashCode());
+    /** Returns a digest of the node addresses. Passwords are excluded, because other clients can read the digest. */
+    public static String digestAddresses(Topology topology) {
+        return Integer.toHexString(topology.nodes().stream()
+                .map(NodeClientFactory::hostAndPort)
+                .toList()
+                .hashCode());
     }
 
-    /** The routers in a reply to {@code CLIENT LIST}. */
-    public static List<Presence> in(List<ClientEntry> clients) {
-        List<Presence> plates = new ArrayList<>();
-        Map<String, Long> silent = new LinkedHashMap<>();
+    /** Returns the routers found in a {@code CLIENT LIST} reply. */
+    public static List<Presence> parseAll(List<ClientEntry> clients) {
+        List<Presence> records = new ArrayList<>();
+        Map<String, Long> versionsWithoutRecord = new LinkedHashMap<>();
         for (ClientEntry client : clients) {
             ClientName clientName = client.name();
             Matcher name = NAME.matcher(clientName.owner());
@@ -67,7 +70,7 @@ public record Presence(
                 continue;
             }
             if (name.group(2) != null) {
-                plates.add(new Presence(
+                records.add(new Presence(
                         name.group(1),
                         name.group(2),
                         Long.parseUnsignedLong(name.group(3)),
@@ -76,17 +79,20 @@ public record Presence(
                         name.group(6) == null ? null : name.group(6).equals("writes"),
                         name.group(7) != null));
             } else if (!clientName.isMover()) {
-                silent.merge(clientName.owner(), clientName.hasVersion() ? clientName.version() : 0, Math::max);
+                versionsWithoutRecord.merge(
+                        clientName.owner(), clientName.hasVersion() ? clientName.version() : 0, Math::max);
             }
         }
-        plates.forEach(plate -> silent.remove(plate.router()));
-        silent.forEach((router, version) -> plates.add(new Presence(router, UNTOLD, version, 0, "", null, false)));
-        return plates;
+        records.forEach(presence -> versionsWithoutRecord.remove(presence.router()));
+        versionsWithoutRecord.forEach(
+                (router, version) -> records.add(new Presence(router, UNREPORTED, version, 0, "", null, false)));
+        return records;
     }
 
-    public String name() {
-        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses
-                + (writesStore == null ? "" : writesStore ? ",store:writes" : ",store:reads")
-                + (replicates ? ",can:replicate" : "");
+    public String toClientName() {
+        return router + ",serves:" + role + ",version:" + version + ",stand-in:" + rerouteTtlMillis + ",at:"
+                + addressDigest
+                + (canPublish == null ? "" : canPublish ? ",store:writes" : ",store:reads")
+                + (supportsReplication ? ",can:replicate" : "");
     }
 }

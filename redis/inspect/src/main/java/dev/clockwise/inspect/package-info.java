@@ -1,9 +1,10 @@
 /**
- * What routers and the command learn by looking at the nodes.
+ * Inspection of live Redis nodes, shared by the router and the command line.
  *
- * <p>A router shows at each node what it serves ({@code RouterPresence}, {@code Presence}), and {@code Routers} lists the
- * routers from that. {@code OldValues} finds stray keys that a new topology would serve again; {@code OldValueWatch} does so
- * in a router. {@code EmptyServers} reads the incarnations of new servers, to begin replication there.
+ * <p>Each router announces its topology on the nodes ({@code PresenceAnnouncer}, {@code Presence}), and
+ * {@code ConnectedRouters} lists routers from these records. {@code StaleValues} finds stray keys that a new topology
+ * would expose, and {@code StaleValueMonitor} runs that check inside a router. {@code ReplicationBootstrap} enables
+ * replication on empty servers.
  */
 @NullMarked
 package dev.clockwise.inspect;

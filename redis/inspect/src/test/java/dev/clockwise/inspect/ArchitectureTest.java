@@ -10,7 +10,7 @@ class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {
         super(
-                Routers.class,
+                ConnectedRouters.class,
                 List.of("dev.clockwise.inspect.client", "dev.clockwise.inspect"),
                 List.of(
                         "dev.clockwise",

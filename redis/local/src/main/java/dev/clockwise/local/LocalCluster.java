@@ -15,71 +15,75 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A real Redis Cluster of {@link LocalRedis} servers. The primaries own equal ranges of slots, in order. Thread-safe.
+ * A real Redis Cluster made of {@link LocalRedis} servers. The primaries own equal, consecutive slot ranges.
+ * Thread-safe.
  *
- * <p>Clients without a password are restricted as by {@link LocalRedis#startRestricted(String...)}.
+ * <p>Unauthenticated clients have the same restrictions as with {@link LocalRedis#startRestricted(String...)}.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final int SLOTS = 16_384;
-    private static final int START_SECONDS = 60;
+    private static final int START_TIMEOUT_SECONDS = 60;
 
-    private static final String DEFAULTS =
+    private static final String DEFAULT_OPTIONS =
             "--cluster-enabled yes --cluster-node-timeout 2000 --repl-diskless-sync-delay 0";
 
     private final RedisBinary binary;
-    private final List<String> options = new ArrayList<>(List.of(DEFAULTS.split(" ", -1)));
+    private final List<String> options = new ArrayList<>(List.of(DEFAULT_OPTIONS.split(" ", -1)));
     private final String password;
     private final int primaries;
-    private final int replicasEach;
+    private final int replicasPerPrimary;
 
     /** The primaries, then the replicas, then the spares. */
     private final List<LocalRedis> servers = new CopyOnWriteArrayList<>();
 
-    private LocalCluster(RedisBinary binary, int primaries, int replicasEach, List<String> given) {
+    private LocalCluster(RedisBinary binary, int primaries, int replicasPerPrimary, List<String> extraOptions) {
         this.binary = binary;
         this.primaries = primaries;
-        this.replicasEach = replicasEach;
-        int at = given.lastIndexOf("--requirepass");
-        password = at >= 0 && at + 1 < given.size() ? given.get(at + 1) : "";
-        options.addAll(given);
+        this.replicasPerPrimary = replicasPerPrimary;
+        int passwordIndex = extraOptions.lastIndexOf("--requirepass");
+        password = passwordIndex >= 0 && passwordIndex + 1 < extraOptions.size()
+                ? extraOptions.get(passwordIndex + 1)
+                : "";
+        options.addAll(extraOptions);
         if (password.isEmpty() && !binary.isAtLeast(7, 0)) {
-            options.addAll(LocalRedis.BEFORE_7);
+            options.addAll(LocalRedis.REDIS_6_RESTRICTIONS);
         }
     }
 
     /**
-     * Starts a cluster of {@link RedisBinary#chosen()}, and waits until all nodes agree and serve, and all replicas are in sync.
+     * Starts a cluster using {@link RedisBinary#selected()} and waits until it is fully formed and all replicas are in
+     * sync.
      *
-     * @param primaries how many nodes own slots, 1 or more
-     * @param replicasEach how many replicas each primary has
-     * @param options as on the command line of {@code redis-server}; {@code cluster-node-timeout} is 2,000 ms unless they set it
+     * @param primaries the number of primaries, at least 1
+     * @param replicasPerPrimary the number of replicas per primary
+     * @param options {@code redis-server} command-line options; {@code cluster-node-timeout} defaults to 2,000 ms
      * @return the running cluster
-     * @throws IOException when it does not start; nothing is left running
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the cluster fails to start; no servers are left running
+     * @throws InterruptedException if the thread is interrupted; no servers are left running
      */
-    public static LocalCluster start(int primaries, int replicasEach, String... options)
+    public static LocalCluster start(int primaries, int replicasPerPrimary, String... options)
             throws IOException, InterruptedException {
-        return start(RedisBinary.chosen(), primaries, replicasEach, options);
+        return start(RedisBinary.selected(), primaries, replicasPerPrimary, options);
     }
 
     /**
-     * Like {@link #start(int, int, String...)}, with a chosen program.
+     * Like {@link #start(int, int, String...)}, but with a specific executable.
      *
-     * @param binary the program
-     * @param primaries how many nodes own slots, 1 or more
-     * @param replicasEach how many replicas each primary has
-     * @param options as on the command line of {@code redis-server}
+     * @param binary the server executable
+     * @param primaries the number of primaries, at least 1
+     * @param replicasPerPrimary the number of replicas per primary
+     * @param options {@code redis-server} command-line options
      * @return the running cluster
-     * @throws IOException when it does not start; nothing is left running
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the cluster fails to start; no servers are left running
+     * @throws InterruptedException if the thread is interrupted; no servers are left running
      */
-    public static LocalCluster start(RedisBinary binary, int primaries, int replicasEach, String... options)
+    public static LocalCluster start(RedisBinary binary, int primaries, int replicasPerPrimary, String... options)
             throws IOException, InterruptedException {
-        if (primaries < 1 || replicasEach < 0) {
+        if (primaries < 1 || replicasPerPrimary < 0) {
             throw new IllegalArgumentException("a cluster needs 1 or more primaries and 0 or more replicas each, not "
-                    + primaries + " and " + replicasEach);
+                    + primaries + " and " + replicasPerPrimary);
         }
-        LocalCluster cluster = new LocalCluster(binary, primaries, replicasEach, List.of(options));
+        LocalCluster cluster = new LocalCluster(binary, primaries, replicasPerPrimary, List.of(options));
         try {
             cluster.form();
             return cluster;
@@ -90,33 +94,33 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void form() throws IOException, InterruptedException {
-        int count = primaries * (1 + replicasEach);
+        int count = primaries * (1 + replicasPerPrimary);
         for (int i = 0; i < count; i++) {
-            LocalRedis server = spare();
-            ask(server, "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
+            LocalRedis server = startSpare();
+            execute(server, "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
             if (i < primaries) {
-                ask(
+                execute(
                         server,
                         IntStream.range(firstSlot(i), firstSlot(i + 1))
                                 .mapToObj(Integer::toString)
                                 .collect(Collectors.joining(" ", "CLUSTER ADDSLOTS ", "")));
             }
-            // Each pair meets directly, which is faster than gossip.
+            // Introduce every pair directly, which is faster than gossip.
             for (LocalRedis earlier : servers.subList(0, i)) {
-                ask(server, "CLUSTER MEET " + LocalRedis.HOST + " " + earlier.port());
+                execute(server, "CLUSTER MEET " + LocalRedis.HOST + " " + earlier.port());
             }
         }
         for (int i = 0; i < count - primaries; i++) {
             LocalRedis replica = replicas().get(i);
-            String id = ask(servers.get(i / replicasEach), "CLUSTER MYID");
+            String id = execute(servers.get(i / replicasPerPrimary), "CLUSTER MYID");
             await(replica, "CLUSTER NODES", id, 1);
-            ask(replica, "CLUSTER REPLICATE " + id);
+            execute(replica, "CLUSTER REPLICATE " + id);
         }
-        // A node announces its new role only with its next ping. A MEET is answered at once, and carries the role.
+        // A node announces its new role only with its next ping. MEET propagates the role immediately.
         for (LocalRedis server : servers) {
             for (LocalRedis replica : replicas()) {
                 if (server.port() != replica.port()) {
-                    ask(replica, "CLUSTER MEET " + LocalRedis.HOST + " " + server.port());
+                    execute(replica, "CLUSTER MEET " + LocalRedis.HOST + " " + server.port());
                 }
             }
         }
@@ -124,7 +128,7 @@ public final class LocalCluster implements AutoCloseable {
             await(replica, "INFO replication", "master_link_status:up", 1);
         }
         for (LocalRedis primary : primaries()) {
-            await(primary, "INFO replication", "state=online", replicasEach);
+            await(primary, "INFO replication", "state=online", replicasPerPrimary);
         }
         for (LocalRedis server : servers) {
             await(server, "CLUSTER INFO", "cluster_state:ok", 1);
@@ -139,23 +143,27 @@ public final class LocalCluster implements AutoCloseable {
         return Math.round((float) primary * SLOTS / primaries);
     }
 
-    /** Waits until so many lines of the reply contain a text. */
-    private void await(LocalRedis server, String command, String text, int lines)
+    /** Polls a command until exactly {@code expectedLines} lines of its reply contain the text. */
+    private void await(LocalRedis server, String command, String text, int expectedLines)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        while (ask(server, command).lines().filter(line -> line.contains(text)).count() != lines) {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(START_SECONDS)) {
-                throw new IOException("the cluster did not form within " + START_SECONDS + " s: port " + server.port()
-                        + " answers " + command + " without " + lines + " lines of \"" + text + "\"");
+        while (execute(server, command)
+                        .lines()
+                        .filter(line -> line.contains(text))
+                        .count()
+                != expectedLines) {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS)) {
+                throw new IOException("the cluster did not form within " + START_TIMEOUT_SECONDS + " s: expected "
+                        + expectedLines + " lines with \"" + text + "\" in " + command + " on port " + server.port());
             }
             Thread.sleep(20);
         }
     }
 
-    /** The reply to a command whose words are separated by spaces, and which answers with a status or a text. */
-    private String ask(LocalRedis server, String command) throws IOException {
+    /** Runs a space-separated command and returns its bulk reply, or an empty string for a status reply. */
+    private String execute(LocalRedis server, String command) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout(START_SECONDS * 1000);
+            socket.setSoTimeout(START_TIMEOUT_SECONDS * 1000);
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             if (!password.isEmpty()) {
                 exchange(socket, in, "AUTH", password);
@@ -164,58 +172,61 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static String exchange(Socket socket, BufferedReader in, String... words) throws IOException {
-        StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            request.append("$" + word.getBytes(UTF_8).length + "\r\n" + word + "\r\n");
+    private static String exchange(Socket socket, BufferedReader in, String... arguments) throws IOException {
+        StringBuilder request = new StringBuilder("*" + arguments.length + "\r\n");
+        for (String argument : arguments) {
+            request.append("$" + argument.getBytes(UTF_8).length + "\r\n" + argument + "\r\n");
         }
         socket.getOutputStream().write(request.toString().getBytes(UTF_8));
         String first = in.readLine();
         if (first == null || first.startsWith("-")) {
-            throw new IOException("port " + socket.getPort() + " answers " + words[0] + " with " + first);
+            throw new IOException(arguments[0] + " failed on port " + socket.getPort() + ": " + first);
         }
         StringBuilder text = new StringBuilder();
-        for (int left = first.startsWith("$") ? Integer.parseInt(first.substring(1)) : 0; left > 0; left--) {
+        for (int remaining = first.startsWith("$") ? Integer.parseInt(first.substring(1)) : 0;
+                remaining > 0;
+                remaining--) {
             text.append((char) in.read());
         }
         return text.toString();
     }
 
     /**
-     * The servers that began as primaries.
+     * Returns the servers that started as primaries.
      *
-     * @return them, in the order of their slots
+     * @return the primaries, in slot order
      */
     public List<LocalRedis> primaries() {
         return List.copyOf(servers).subList(0, primaries);
     }
 
     /**
-     * The servers that began as replicas.
+     * Returns the servers that started as replicas.
      *
-     * @return those of the first primary, then those of the second, and so on
+     * @return the replicas, grouped by primary
      */
     public List<LocalRedis> replicas() {
-        return List.copyOf(servers).subList(primaries, primaries * (1 + replicasEach));
+        return List.copyOf(servers).subList(primaries, primaries * (1 + replicasPerPrimary));
     }
 
     /**
-     * Starts an empty server with the options of the others, which has met no node. It is closed with the cluster.
+     * Starts an empty server with the same options that has not joined the cluster. It is stopped when the cluster is
+     * closed.
      *
      * @return the running server
-     * @throws IOException when it does not start
-     * @throws InterruptedException when the calling thread is interrupted
+     * @throws IOException if the server fails to start
+     * @throws InterruptedException if the thread is interrupted
      */
-    public LocalRedis spare() throws IOException, InterruptedException {
+    public LocalRedis startSpare() throws IOException, InterruptedException {
         LocalRedis server = LocalRedis.start(binary, options.toArray(String[]::new));
         servers.add(server);
         return server;
     }
 
     /**
-     * The name of this cluster as a topology, without a login.
+     * Returns the cluster's topology URL, without credentials.
      *
-     * @return {@code cluster://} and the addresses of {@link #primaries()}
+     * @return {@code cluster://} followed by the addresses of {@link #primaries()}
      */
     public String name() {
         return primaries().stream()
@@ -223,7 +234,7 @@ public final class LocalCluster implements AutoCloseable {
                 .collect(Collectors.joining(",", "cluster://", ""));
     }
 
-    /** Kills all servers, and waits until they are gone. Does nothing the second time. */
+    /** Kills all servers and waits for them to exit. Idempotent. */
     @Override
     public void close() {
         servers.forEach(LocalRedis::close);

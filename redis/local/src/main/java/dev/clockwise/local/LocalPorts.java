@@ -11,21 +11,22 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Allocates loopback TCP ports that stay reserved while no server listens on them: before a start, and between a crash and
- * a restart. Thread-safe.
+ * Allocates loopback TCP ports that stay reserved while no server is listening on them, such as before startup or
+ * between a crash and a restart. Thread-safe.
  *
- * <p>The ports lie below the ephemeral range, so outgoing connections do not take them. A JVM reserves a block of ports
- * against other JVMs by binding the block's first port for UDP. The operating system releases that lock when the JVM exits.
+ * <p>The ports are below the ephemeral range, so outgoing connections never use them. To exclude other JVMs, a JVM
+ * locks a block of ports by binding the block's first port for UDP. The operating system releases the lock when the JVM
+ * exits.
  */
 public final class LocalPorts {
-    /** A Redis Cluster node also listens at its port plus this offset. That port is reserved too. */
+    /** A Redis Cluster node also listens on its port plus this offset, so that port is reserved too. */
     static final int CLUSTER_BUS_OFFSET = 10_000;
 
     private static final int FIRST_PORT = 12_000;
     private static final int BLOCK_SIZE = 50;
     private static final int BLOCK_COUNT = CLUSTER_BUS_OFFSET / BLOCK_SIZE;
 
-    /** A JVM that has allocated all ports of this many blocks starts again with its oldest port. */
+    /** After using this many blocks, a JVM starts reusing its oldest ports. */
     private static final int MAX_BLOCKS_PER_JVM = 16;
 
     private static final List<DatagramSocket> blockLocks = new ArrayList<>();
@@ -34,9 +35,9 @@ public final class LocalPorts {
     private LocalPorts() {}
 
     /**
-     * Returns a port that nothing listens on, and that no other JVM gets from this class while this JVM runs.
+     * Reserves a free port that this class will not give to another JVM while this JVM is running.
      *
-     * @return the port; this JVM returns it again only after its 799 other ports
+     * @return the port, which this JVM reuses only after cycling through 799 others
      * @throws IOException if no port is free
      */
     public static synchronized int reserve() throws IOException {
@@ -66,7 +67,10 @@ public final class LocalPorts {
         throw noFreePort();
     }
 
-    /** The probe does not listen, so it cannot block the port if a child process briefly inherits it. */
+    /**
+     * Tests a port by binding without listening, so that a child process that briefly inherits the socket cannot block
+     * the port.
+     */
     private static boolean isFree(int port) throws IOException {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);

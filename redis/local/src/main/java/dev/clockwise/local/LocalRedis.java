@@ -17,23 +17,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A real Redis server on 127.0.0.1, with a private folder and without persistence. It runs {@link RedisBinary#chosen()}.
+ * A real Redis server on 127.0.0.1, with a temporary directory and no persistence. Runs {@link RedisBinary#selected()}
+ * by default.
  *
- * <p>The process and its folder go at {@link #close}, or when this JVM ends in any way. Thread-safe.
+ * <p>The process and its directory are removed on {@link #close} or when the JVM exits, even if it is killed.
+ * Thread-safe.
  */
 public final class LocalRedis implements AutoCloseable {
-    /** The address at which every local server listens. */
+    /** The address that all local servers bind. */
     public static final String HOST = "127.0.0.1";
 
-    private static final int ATTEMPTS = 5;
-    private static final int START_SECONDS = 30;
-    private static final int LOG_LINES = 4;
+    private static final int MAX_BIND_ATTEMPTS = 5;
+    private static final int START_TIMEOUT_SECONDS = 30;
+    private static final int ERROR_LOG_LINES = 4;
 
     /* The log reports that this very process listens, also with a password or TLS. Each line begins with the process id. */
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
-    /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */
-    static final List<String> BEFORE_7 =
+    /**
+     * Disables commands that would let any local user run code as the server's user. Redis 7 restricts them by default.
+     */
+    static final List<String> REDIS_6_RESTRICTIONS =
             List.of("--user default on nopass ~* &* +@all -acl -module -debug -config +config|get".split(" ", -1));
 
     private final Watchdog watchdog;
@@ -47,60 +51,60 @@ public final class LocalRedis implements AutoCloseable {
     }
 
     /**
-     * Starts a server at a free port, and waits until it accepts connections.
+     * Starts a server on a free port and waits until it accepts connections.
      *
-     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @param options {@code redis-server} command-line options; logging options are ignored
      * @return the running server
-     * @throws IOException when it does not start; the message has the end of its log
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the server fails to start; the message includes the end of its log
+     * @throws InterruptedException if the thread is interrupted; no server is left running
      */
     public static LocalRedis start(String... options) throws IOException, InterruptedException {
-        return start(RedisBinary.chosen(), options);
+        return start(RedisBinary.selected(), options);
     }
 
     /**
-     * Like {@link #start(String...)}, with a chosen program.
+     * Like {@link #start(String...)}, but with a specific executable.
      *
-     * @param binary the program
-     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @param binary the server executable
+     * @param options {@code redis-server} command-line options; logging options are ignored
      * @return the running server
-     * @throws IOException when it does not start; the message has the end of its log
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the server fails to start; the message includes the end of its log
+     * @throws InterruptedException if the thread is interrupted; no server is left running
      */
     public static LocalRedis start(RedisBinary binary, String... options) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return start(binary, LocalPorts.reserve(), options);
-            } catch (BindException takenByAnotherProgram) {
-                if (attempt == ATTEMPTS) {
-                    throw takenByAnotherProgram;
+            } catch (BindException portInUse) {
+                if (attempt == MAX_BIND_ATTEMPTS) {
+                    throw portInUse;
                 }
             }
         }
     }
 
     /**
-     * Starts a server at a chosen port, and waits until it accepts connections.
+     * Starts a server on the given port and waits until it accepts connections.
      *
      * @param port the port, or 0 for a free one
-     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @param options {@code redis-server} command-line options; logging options are ignored
      * @return the running server
-     * @throws IOException when it does not start; a {@link BindException} when the port is taken
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the server fails to start; a {@link BindException} if the port is in use
+     * @throws InterruptedException if the thread is interrupted; no server is left running
      */
     public static LocalRedis start(int port, String... options) throws IOException, InterruptedException {
-        return port == 0 ? start(options) : start(RedisBinary.chosen(), port, options);
+        return port == 0 ? start(options) : start(RedisBinary.selected(), port, options);
     }
 
     /**
-     * Starts a chosen program at a chosen port, and waits until it accepts connections.
+     * Starts a specific executable on the given port and waits until it accepts connections.
      *
-     * @param binary the program
+     * @param binary the server executable
      * @param port the port
-     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @param options {@code redis-server} command-line options; logging options are ignored
      * @return the running server
-     * @throws IOException when it does not start; a {@link BindException} when the port is taken
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @throws IOException if the server fails to start; a {@link BindException} if the port is in use
+     * @throws InterruptedException if the thread is interrupted; no server is left running
      */
     public static LocalRedis start(RedisBinary binary, int port, String... options)
             throws IOException, InterruptedException {
@@ -118,32 +122,33 @@ public final class LocalRedis implements AutoCloseable {
     }
 
     /**
-     * Like {@link #start(String...)}, but clients without a password cannot load modules or choose where files are written.
+     * Like {@link #start(String...)}, but unauthenticated clients cannot load modules or change where files are
+     * written.
      *
-     * @param options as on the command line of {@code redis-server}
+     * @param options {@code redis-server} command-line options
      * @return the running server
-     * @throws IOException when it does not start
-     * @throws InterruptedException when the calling thread is interrupted
+     * @throws IOException if the server fails to start
+     * @throws InterruptedException if the thread is interrupted
      */
     public static LocalRedis startRestricted(String... options) throws IOException, InterruptedException {
         return startRestricted(0, options);
     }
 
     /**
-     * Like {@link #startRestricted(String...)}, at a chosen port.
+     * Like {@link #startRestricted(String...)}, but on the given port.
      *
      * @param port the port, or 0 for a free one
-     * @param options as on the command line of {@code redis-server}
+     * @param options {@code redis-server} command-line options
      * @return the running server
-     * @throws IOException when it does not start; a {@link BindException} when the port is taken
-     * @throws InterruptedException when the calling thread is interrupted
+     * @throws IOException if the server fails to start; a {@link BindException} if the port is in use
+     * @throws InterruptedException if the thread is interrupted
      */
     public static LocalRedis startRestricted(int port, String... options) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of(options));
-        if (!RedisBinary.chosen().isAtLeast(7, 0)) {
-            all.addAll(BEFORE_7);
+        List<String> allOptions = new ArrayList<>(List.of(options));
+        if (!RedisBinary.selected().isAtLeast(7, 0)) {
+            allOptions.addAll(REDIS_6_RESTRICTIONS);
         }
-        return start(port, all.toArray(String[]::new));
+        return start(port, allOptions.toArray(String[]::new));
     }
 
     private static ProcessHandle awaitReady(Watchdog watchdog) throws IOException, InterruptedException {
@@ -152,12 +157,12 @@ public final class LocalRedis implements AutoCloseable {
         reader.setDaemon(true);
         reader.start();
         try {
-            return ProcessHandle.of(pid.get(START_SECONDS, TimeUnit.SECONDS))
-                    .orElseThrow(() -> new IOException("redis-server ended just after its start"));
-        } catch (ExecutionException ended) {
-            throw ended.getCause() instanceof IOException cause ? cause : new IOException(ended);
-        } catch (TimeoutException slow) {
-            throw new IOException("redis-server was not ready within " + START_SECONDS + " s", slow);
+            return ProcessHandle.of(pid.get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                    .orElseThrow(() -> new IOException("redis-server exited immediately after starting"));
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+        } catch (TimeoutException timeout) {
+            throw new IOException("redis-server was not ready within " + START_TIMEOUT_SECONDS + " s", timeout);
         }
     }
 
@@ -174,52 +179,52 @@ public final class LocalRedis implements AutoCloseable {
                 }
                 lines.add(line);
             }
-            String message = "redis-server ended with " + watchdog.exitCode() + ": "
-                    + String.join(" ", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
-            boolean taken = message.contains("bind: Address");
-            pid.completeExceptionally(taken ? new BindException(message) : new IOException(message));
+            String message = "redis-server exited with code " + watchdog.exitCode() + ": "
+                    + String.join(" ", lines.subList(Math.max(0, lines.size() - ERROR_LOG_LINES), lines.size()));
+            boolean portInUse = message.contains("bind: Address");
+            pid.completeExceptionally(portInUse ? new BindException(message) : new IOException(message));
         } catch (IOException failure) {
             pid.completeExceptionally(failure);
         }
     }
 
     /**
-     * The port at {@link #HOST}.
+     * Returns the port that the server listens on.
      *
-     * @return the port
+     * @return the port on {@link #HOST}
      */
     public int port() {
         return port;
     }
 
     /**
-     * The server's process.
+     * Returns the server process.
      *
-     * @return its handle
+     * @return the process handle
      */
     public ProcessHandle process() {
         return process;
     }
 
     /**
-     * The server's end, by any cause.
+     * Returns a future for the server's exit, whatever the cause.
      *
-     * @return completes when the process and its folder are gone
+     * @return a future that completes once the process has exited and its directory is deleted
      */
     public CompletableFuture<?> onExit() {
         return watchdog.onExit();
     }
 
     /**
-     * The server's working folder, which goes when the server ends.
+     * Returns the server's working directory, which is deleted when the server exits.
      *
-     * @return its path
+     * @return the directory
      */
     public Path directory() {
-        return watchdog.folder();
+        return watchdog.directory();
     }
 
-    /** Kills the server, and waits until it and its folder are gone. Does nothing the second time. */
+    /** Kills the server and waits until it has exited and its directory is deleted. Idempotent. */
     @Override
     public void close() {
         watchdog.close();

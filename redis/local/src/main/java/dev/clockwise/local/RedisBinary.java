@@ -16,83 +16,91 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program of a Redis or Valkey server that runs on this machine.
+ * A Redis or Valkey server executable that runs on this machine.
  *
  * @param path the executable file
  * @param product {@code Redis} or {@code Valkey}
- * @param version such as {@code 7.0.15}
+ * @param version the version, such as {@code 7.0.15}
  */
 public record RedisBinary(Path path, String product, String version) {
-    private static final String VARIABLE = "CLOCKWISE_REDIS";
+    private static final String ENVIRONMENT_VARIABLE = "CLOCKWISE_REDIS";
     private static final Pattern VERSION = Pattern.compile("(Redis )?[Ss]erver v=(\\d{1,4}\\.\\d{1,4}\\.\\d+)");
 
-    private static @Nullable RedisBinary chosen;
+    private static @Nullable RedisBinary selected;
 
     /**
-     * The program that all local servers of this JVM run.
+     * Returns the default executable for local servers.
      *
-     * <p>The environment variable {@code CLOCKWISE_REDIS} decides: it is a path, or {@code bundled}. Without it, the first
-     * {@code redis-server} or {@code valkey-server} of 6.2 or newer on the {@code PATH} is taken, else the bundled Redis 6.2.
+     * <p>The environment variable {@code CLOCKWISE_REDIS} can be a path or {@code bundled}. If it is not set, the first
+     * {@code redis-server} or {@code valkey-server} on the {@code PATH} with version 6.2 or newer is used, falling back
+     * to the bundled Redis 6.2.
      *
-     * @return the program
-     * @throws IOException when none runs here; the message says why
-     * @throws InterruptedException when the calling thread is interrupted
+     * @return the executable
+     * @throws IOException if no usable executable is found
+     * @throws InterruptedException if the thread is interrupted
      */
-    public static synchronized RedisBinary chosen() throws IOException, InterruptedException {
-        if (chosen == null) {
-            chosen = choose(System.getenv());
+    public static synchronized RedisBinary selected() throws IOException, InterruptedException {
+        if (selected == null) {
+            selected = select(System.getenv());
         }
-        return chosen;
+        return selected;
     }
 
-    static RedisBinary choose(Map<String, String> environment) throws IOException, InterruptedException {
-        String wish = environment.getOrDefault(VARIABLE, "");
-        if (wish.isEmpty()) {
+    static RedisBinary select(Map<String, String> environment) throws IOException, InterruptedException {
+        String configured = environment.getOrDefault(ENVIRONMENT_VARIABLE, "");
+        if (configured.isEmpty()) {
             for (Path installed : onPath(environment.getOrDefault("PATH", ""))) {
                 try {
                     return probe(installed);
-                } catch (IOException unfit) {
-                    // It is too old or broken. The next one may do.
+                } catch (IOException unusable) {
+                    // Too old or broken; try the next one.
                 }
             }
-        } else if (!wish.equals("bundled")) {
+        } else if (!configured.equals("bundled")) {
             try {
-                return probe(Path.of(wish).toAbsolutePath());
-            } catch (IOException unfit) {
+                return probe(Path.of(configured).toAbsolutePath());
+            } catch (IOException unusable) {
                 throw new IOException(
-                        VARIABLE + " must be \"bundled\" or the path of a Redis or Valkey server, 6.2 or newer: "
-                                + unfit.getMessage(),
-                        unfit);
+                        ENVIRONMENT_VARIABLE
+                                + " must be \"bundled\" or the path of a Redis or Valkey server, 6.2 or newer: "
+                                + unusable.getMessage(),
+                        unusable);
             }
         }
         return bundled();
     }
 
     /**
-     * The bundled Redis 6.2, unpacked anew.
+     * Extracts a fresh copy of the bundled Redis 6.2.
      *
-     * @return the program
-     * @throws IOException when it does not run here
-     * @throws InterruptedException when the calling thread is interrupted
+     * @return the executable
+     * @throws IOException if it does not run on this machine
+     * @throws InterruptedException if the thread is interrupted
      */
     public static RedisBinary bundled() throws IOException, InterruptedException {
         return unpack(bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
     }
 
-    /** Relative entries are skipped: a file in the working folder must not run by chance. */
+    /**
+     * Finds server executables on the PATH. Relative entries are skipped, so that a file in the working directory is
+     * never run by accident.
+     */
     private static List<Path> onPath(String path) {
         List<Path> found = new ArrayList<>();
         for (String name : List.of("redis-server", "valkey-server")) {
-            for (String folder : path.split(File.pathSeparator, -1)) {
-                if (folder.startsWith("/") && Files.isExecutable(Path.of(folder, name))) {
-                    found.add(Path.of(folder, name));
+            for (String directory : path.split(File.pathSeparator, -1)) {
+                if (directory.startsWith("/") && Files.isExecutable(Path.of(directory, name))) {
+                    found.add(Path.of(directory, name));
                 }
             }
         }
         return found;
     }
 
-    /** Resources of the artifact embedded-redis, the best first. The one for amd64 needs OpenSSL 3; that for 386 is static. */
+    /**
+     * Returns the embedded-redis resources for a platform, in order of preference. The amd64 build needs OpenSSL 3; the
+     * 386 build is statically linked.
+     */
     static List<String> bundledFor(String platform) throws IOException {
         return switch (platform) {
             case "Linux amd64" -> List.of("redis-server-6.2.6-v5-linux-amd64", "redis-server-6.2.7-linux-386");
@@ -105,11 +113,11 @@ public record RedisBinary(Path path, String product, String version) {
         };
     }
 
-    /** The first of these resources that runs. It lies in a private folder until this JVM ends. */
+    /** Extracts the first resource that runs into a temporary directory, which is deleted when the JVM exits. */
     static RedisBinary unpack(List<String> resources) throws IOException, InterruptedException {
-        Watchdog watchdog = Watchdog.ofFolder("clockwise-binary-");
+        Watchdog watchdog = Watchdog.forDirectory("clockwise-binary-");
         Runtime.getRuntime().addShutdownHook(new Thread(watchdog::close, "clockwise-redis-binary"));
-        Path file = watchdog.folder().resolve("redis-server");
+        Path file = watchdog.directory().resolve("redis-server");
         String reason = "";
         for (String resource : resources) {
             try (InputStream bytes = RedisBinary.class.getResourceAsStream("/" + resource)) {
@@ -119,23 +127,23 @@ public record RedisBinary(Path path, String product, String version) {
                 Files.copy(bytes, file);
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-x------"));
                 return probe(file);
-            } catch (IOException unfit) {
-                reason = String.valueOf(unfit.getMessage());
+            } catch (IOException unusable) {
+                reason = String.valueOf(unusable.getMessage());
                 Files.deleteIfExists(file);
             }
         }
         watchdog.close();
-        throw new IOException("the bundled Redis does not run here (" + reason
+        throw new IOException("the bundled Redis does not run on this machine (" + reason
                 + "): install redis-server or valkey-server, 6.2 or newer");
     }
 
     /**
-     * Asks a program for its version.
+     * Runs an executable with {@code --version} to identify it.
      *
      * @param file the executable file
-     * @return the program
-     * @throws IOException when it is no Redis or Valkey server of 6.2 or newer
-     * @throws InterruptedException when the calling thread is interrupted
+     * @return the identified executable
+     * @throws IOException if it is not Redis or Valkey 6.2 or newer
+     * @throws InterruptedException if the thread is interrupted
      */
     public static RedisBinary probe(Path file) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(file.toString(), "--version").redirectErrorStream(true);
@@ -145,13 +153,13 @@ public record RedisBinary(Path path, String product, String version) {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {
                 throw new IOException(file + " did not report its version within 30 s");
             }
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            Matcher found = VERSION.matcher(said);
-            if (!found.find()) {
-                throw new IOException(
-                        file + " says \"" + said.lines().findFirst().orElse("") + "\"");
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            Matcher matcher = VERSION.matcher(output);
+            if (!matcher.find()) {
+                throw new IOException(file + " --version printed \""
+                        + output.lines().findFirst().orElse("") + "\"");
             }
-            RedisBinary binary = new RedisBinary(file, found.group(1) == null ? "Valkey" : "Redis", found.group(2));
+            RedisBinary binary = new RedisBinary(file, matcher.group(1) == null ? "Valkey" : "Redis", matcher.group(2));
             if (!binary.isAtLeast(6, 2)) {
                 throw new IOException(file + " is " + binary);
             }
@@ -162,19 +170,19 @@ public record RedisBinary(Path path, String product, String version) {
     }
 
     /**
-     * Compares the version. Valkey continues the numbers of Redis from 7.2 on.
+     * Checks for a minimum version. Valkey continues Redis's version numbers from 7.2.
      *
-     * @param major the first number of a version
-     * @param minor the second number
-     * @return whether this program has that version or a newer one
+     * @param major the major version
+     * @param minor the minor version
+     * @return whether this executable has that version or a newer one
      */
     public boolean isAtLeast(int major, int minor) {
         String[] numbers = version.split("\\.", -1);
-        int first = Integer.parseInt(numbers[0]);
-        return first > major || (first == major && Integer.parseInt(numbers[1]) >= minor);
+        int actualMajor = Integer.parseInt(numbers[0]);
+        return actualMajor > major || (actualMajor == major && Integer.parseInt(numbers[1]) >= minor);
     }
 
-    /** Such as {@code Redis 7.0.15}. */
+    /** Returns the product and version, such as {@code Redis 7.0.15}. */
     @Override
     public String toString() {
         return product + " " + version;

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A shell that owns a private folder, and perhaps a program in it. It removes both when its standard input ends.
+ * A shell process that owns a temporary directory and optionally runs a program in it. When its standard input closes,
+ * it kills the program and deletes the directory.
  *
- * <p>Only this JVM holds the other end of that pipe. So the input also ends after {@code kill -9}, when no shutdown hook runs.
+ * <p>Only this JVM holds the other end of that pipe, so cleanup also happens after {@code kill -9}, when shutdown hooks
+ * do not run.
  */
 public final class Watchdog implements AutoCloseable {
     /* The shell makes the folder itself, so the folder is never without a guard. It prints an empty line when it has. */
@@ -42,74 +44,75 @@ public final class Watchdog implements AutoCloseable {
     /* A session of its own keeps Ctrl-C from the program, which then serves until it is closed. macOS has no setsid. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-    private static final SecureRandom NAMES = new SecureRandom();
+    private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Path folder;
+    private final Path directory;
     private final Process shell;
 
-    /** Makes the folder and runs the command in it. With an empty command, it guards only the folder. */
+    /** Creates the directory and runs the command in it. If the command is empty, only the directory is managed. */
     Watchdog(String prefix, List<String> command) throws IOException {
         if (!Files.isExecutable(Path.of("/bin/sh"))) {
             throw new IOException(
-                    "local Redis servers need /bin/sh: use Linux, macOS or WSL, or name servers of your own");
+                    "local Redis servers require /bin/sh: use Linux, macOS or WSL, or provide your own servers");
         }
-        folder = Path.of(System.getProperty("java.io.tmpdir"), prefix + Long.toUnsignedString(NAMES.nextLong(), 36))
+        directory = Path.of(System.getProperty("java.io.tmpdir"), prefix + Long.toUnsignedString(RANDOM.nextLong(), 36))
                 .toAbsolutePath();
-        List<String> words = new ArrayList<>();
+        List<String> arguments = new ArrayList<>();
         if (Files.isExecutable(SETSID)) {
-            words.add(SETSID.toString());
+            arguments.add(SETSID.toString());
         }
-        words.addAll(List.of("/bin/sh", "-c", "eval \"$WATCHDOG\"", "clockwise-watchdog", folder.toString()));
-        words.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
-        builder.environment().put("WATCHDOG", SCRIPT); // As an argument, it would fill the list of processes.
-        builder.environment().put("LC_ALL", "C"); // Redis refuses a locale that is not installed.
+        arguments.addAll(List.of("/bin/sh", "-c", "eval \"$WATCHDOG\"", "clockwise-watchdog", directory.toString()));
+        arguments.addAll(command);
+        ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
+        builder.environment().put("WATCHDOG", SCRIPT); // As an argument, the script would clutter ps output.
+        builder.environment().put("LC_ALL", "C"); // Redis fails to start if the locale is not installed.
         shell = builder.start();
         int first = output().read();
         if (first != '\n') {
             close();
-            String said = first < 0 ? "" : (char) first + new String(output().readAllBytes(), StandardCharsets.UTF_8);
-            throw new IOException(
-                    "no folder for Redis (" + said.strip() + "): set java.io.tmpdir to a writable folder");
+            String errorOutput =
+                    first < 0 ? "" : (char) first + new String(output().readAllBytes(), StandardCharsets.UTF_8);
+            throw new IOException("could not create a temporary directory (" + errorOutput.strip()
+                    + "): set java.io.tmpdir to a writable directory");
         }
     }
 
     /**
-     * Makes a temporary folder. It goes at {@link #close}, or when this JVM ends in any way.
+     * Creates a temporary directory that is deleted on {@link #close} or when the JVM exits, even if it is killed.
      *
-     * @param prefix how its name begins
-     * @return its guard
-     * @throws IOException when the folder cannot be made
+     * @param prefix the prefix of the directory name
+     * @return the watchdog for the directory
+     * @throws IOException if the directory cannot be created
      */
-    public static Watchdog ofFolder(String prefix) throws IOException {
+    public static Watchdog forDirectory(String prefix) throws IOException {
         return new Watchdog(prefix, List.of());
     }
 
     /**
-     * The folder, which only this user can enter.
+     * Returns the directory, which only the current user can access.
      *
-     * @return its path
+     * @return the path
      */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
-    /** What the program prints. Somebody must read it, or the program stalls. */
+    /** Returns the program's output. It must be consumed, or the program will block. */
     InputStream output() {
         return shell.getInputStream();
     }
 
-    /** Completes when the program and the folder are gone. */
+    /** Returns a future that completes once the program has exited and the directory is deleted. */
     CompletableFuture<?> onExit() {
         return shell.onExit();
     }
 
-    /** Waits for the program's end, and gives its exit code. */
+    /** Waits for the program to exit and returns its exit code. */
     int exitCode() {
         return shell.onExit().join().exitValue();
     }
 
-    /** Kills the program, and waits until it and the folder are gone. An interrupt does not end the wait. */
+    /** Kills the program and waits, uninterruptibly, until cleanup is complete. */
     @Override
     public void close() {
         try {

@@ -39,11 +39,11 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void itReachesNodesOnlyThroughTheNodeClients() {
+    void moverReachesNodesOnlyThroughTheNodeClients() {
         noClasses()
                 .should()
                 .accessClassesThat()
-                .haveNameMatching(".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|OwnCall)|io\\.netty\\.buffer\\..*")
+                .haveNameMatching(".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|InternalCall)|io\\.netty\\.buffer\\..*")
                 .check(classes);
     }
 

@@ -1,8 +1,8 @@
 package dev.clockwise.router;
 
 /**
- * A command failed: a node answered an error, or the router could not serve it. The message is the error as a client on
- * the wire gets it.
+ * Thrown when a node replies with an error or the router cannot serve a command. The message is the error that a Redis
+ * client would receive.
  */
 public final class CommandException extends RuntimeException {
 
@@ -13,9 +13,14 @@ public final class CommandException extends RuntimeException {
     }
 
     /**
-     * What went wrong, in a word: that of a node, such as {@code WRONGTYPE}, or of the router: {@code NODEDOWN} and {@code
-     * OVERLOADED}, nothing was sent to that node; {@code OUTCOMEUNKNOWN}, the command may have been carried out; {@code CROSSNODE}, its
-     * keys live at several nodes; {@code CLOSED}, the router or the connection was closed.
+     * Returns the error prefix. This is either a Redis prefix, such as {@code WRONGTYPE}, or one of the router's own:
+     *
+     * <ul>
+     *   <li>{@code NODEDOWN}, {@code OVERLOADED}: the command was not sent to the node
+     *   <li>{@code OUTCOMEUNKNOWN}: the command may have been executed
+     *   <li>{@code CROSSNODE}: the keys belong to different nodes
+     *   <li>{@code CLOSED}: the router or the connection was closed
+     * </ul>
      */
     public String code() {
         String message = String.valueOf(getMessage());

@@ -4,29 +4,30 @@ import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A connection of one's own within a router, for commands that leave something behind for the next ones, or wait: MULTI and
- * WATCH, SELECT, CLIENT, BLPOP. Its commands are carried out in their order. Thread-safe; those who share one must
- * agree on its transactions.
+ * A dedicated connection to a {@link Router}, for stateful or blocking commands such as MULTI, WATCH, SELECT, CLIENT
+ * and BLPOP. Commands are executed in the order in which they are sent.
+ *
+ * <p>Thread-safe, but threads that share a connection must coordinate their transactions.
  */
 public final class Connection implements AutoCloseable {
 
-    private final ProgramClient client;
+    private final InProcessClient client;
 
-    Connection(ProgramClient client) {
+    Connection(InProcessClient client) {
         this.client = client;
     }
 
-    /** The reply to a command of words in UTF-8; see {@link Router#send(byte[]...)}. */
-    public CompletableFuture<Value> send(String... words) {
-        return send(Router.bytes(words));
+    /** Sends a command whose arguments are encoded as UTF-8. See {@link Router#send(byte[]...)}. */
+    public CompletableFuture<Value> send(String... arguments) {
+        return send(Router.bytes(arguments));
     }
 
-    /** The reply to a command of words; see {@link Router#send(byte[]...)}. */
-    public CompletableFuture<Value> send(byte[]... words) {
-        return client.ask(Router.words(words));
+    /** Sends a command with binary arguments. See {@link Router#send(byte[]...)}. */
+    public CompletableFuture<Value> send(byte[]... arguments) {
+        return client.send(Router.requireCommandName(arguments));
     }
 
-    /** Ends it, and what it left behind: commands without a reply fail. Does nothing the second time. */
+    /** Closes the connection and discards its state. Pending commands fail. This method is idempotent. */
     @Override
     public void close() {
         client.close();

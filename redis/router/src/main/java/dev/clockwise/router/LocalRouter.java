@@ -3,17 +3,17 @@ package dev.clockwise.router;
 import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.RedisCommands;
-import dev.clockwise.router.command.session.Users;
+import dev.clockwise.router.command.session.Authenticator;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.Descriptors;
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.DescriptorBudget;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.MultiKeyRule;
@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The router inside an application, on a loopback port, for any Redis client.
+ * A router embedded in an application. It listens on a loopback port, so any Redis client can use it.
  *
  * <pre>{@code
  * try (LocalRouter router = LocalRouter.start("topology.yaml");
@@ -48,51 +48,58 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It follows its topology and takes part in moves, as {@code clockwise up} does. The URI has a random password, so
- * other users of the machine cannot use the port. It has one thread, and no limit on the number of clients. Thread-safe.
+ * <p>Like {@code clockwise up}, the router follows topology changes and takes part in resharding. Its URI contains a
+ * random password, which keeps other users of the machine from using the port. The router runs one thread and does not
+ * limit the number of clients. Thread-safe.
  */
 public final class LocalRouter implements AutoCloseable {
 
-    /** The settings that some frameworks need. Each is a field of the server document too. */
+    /** Compatibility options that some frameworks need. Each corresponds to a field of the server document. */
     public enum Option {
-        /** {@code together: same-node}: a command may have keys that are at one node by chance. */
+        /** {@code together: same-node}: allows a multi-key command whenever its keys happen to be on the same node. */
         SAME_NODE,
-        /** {@code transactions: split}: a transaction without WATCH is split by node, and is atomic at each node only. */
+        /**
+         * {@code transactions: split}: splits a transaction without WATCH by node. It is then atomic only within each
+         * node.
+         */
         SPLIT_TRANSACTIONS,
-        /** {@code subscribers: exact}: each subscriber has its own connections to the nodes, which then count it. */
+        /**
+         * {@code subscribers: exact}: gives each subscriber its own node connections, so that subscriber counts are
+         * exact.
+         */
         EXACT_SUBSCRIBERS
     }
 
-    private static final WriteBufferWaterMark UNREAD_REPLIES = new WriteBufferWaterMark(128 << 10, 256 << 10);
+    private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 1024;
-    private static final SecureRandom PASSWORDS = new SecureRandom();
+    private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final @Nullable TopologySource owned;
+    private final @Nullable TopologySource ownedSource;
     private final EventLoops loops;
     private final RedisRouter router;
     private final Channel channel;
     private final URI uri;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private LocalRouter(TopologySource source, boolean owns, FleetOptions fleet, List<Option> options) {
+    private LocalRouter(TopologySource source, boolean ownsSource, FleetOptions fleet, List<Option> options) {
         byte[] random = new byte[16];
-        PASSWORDS.nextBytes(random);
+        RANDOM.nextBytes(random);
         String password = HexFormat.of().formatHex(random);
-        Admission admission = new Admission(
-                new OneUser(password),
+        ClientPolicy clientPolicy = new ClientPolicy(
+                new DefaultUser(password),
                 0,
                 new Compatibility(
                         options.contains(Option.SAME_NODE) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG,
                         options.contains(Option.SPLIT_TRANSACTIONS),
                         options.contains(Option.EXACT_SUBSCRIBERS)),
                 List.of());
-        owned = owns ? source : null;
-        loops = EventLoops.start("clockwise-local", 1, Descriptors.unlimited(), Memory.PROCESS);
+        ownedSource = ownsSource ? source : null;
+        loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
         RedisRouter started = null;
         try {
             started = new RedisRouter(source, loops, fleet, FailurePolicy.STAND_IN_LIFE);
             router = started;
-            channel = listen(loops, started, admission);
+            channel = listen(loops, started, clientPolicy);
         } catch (RuntimeException e) {
             if (started != null) {
                 started.close();
@@ -105,16 +112,16 @@ public final class LocalRouter implements AutoCloseable {
     }
 
     /**
-     * Starts a router. It listens when this returns.
+     * Starts a router. The port accepts connections when this method returns.
      *
      * @param topology a file, {@code zk://…}, {@code etcd://…} or {@code cluster://…}
-     * @throws RuntimeException if the topology cannot be read, as {@link TopologySource#open(String)} says
+     * @throws RuntimeException if the topology cannot be read; see {@link TopologySource#open(String)}
      * @throws IllegalArgumentException if a node has no address
      * @throws IllegalStateException if no loopback port can be opened
      */
     public static LocalRouter start(String topology, Option... options) {
         TopologySource source =
-                ClusterAddress.isName(topology) ? ClusterSource.open(topology) : TopologySource.open(topology);
+                ClusterAddress.isClusterUri(topology) ? ClusterSource.open(topology) : TopologySource.open(topology);
         try {
             return new LocalRouter(
                     source,
@@ -128,20 +135,23 @@ public final class LocalRouter implements AutoCloseable {
         }
     }
 
-    /** The same with other timeouts, TLS or replication options. The source stays the caller's. */
+    /**
+     * Starts a router with custom timeout, TLS or replication options. The caller remains responsible for closing the
+     * source.
+     */
     public static LocalRouter start(TopologySource source, FleetOptions fleet, Option... options) {
         return new LocalRouter(source, false, fleet, List.of(options));
     }
 
-    private static Channel listen(EventLoops loops, RedisRouter router, Admission admission) {
+    private static Channel listen(EventLoops loops, RedisRouter router, ClientPolicy clientPolicy) {
         FleetLoop loop = router.fleet().controlLoop();
-        RedisCommands commands = router.commands(loop, admission);
+        RedisCommands commands = router.commands(loop, clientPolicy);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(() -> loops.listener(NetUtil.LOCALHOST4))
+                .channelFactory(() -> loops.newServerChannel(NetUtil.LOCALHOST4))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_REPLIES)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel client) {
@@ -158,17 +168,20 @@ public final class LocalRouter implements AutoCloseable {
         return bound.channel();
     }
 
-    /** Where clients connect: {@code redis://default:PASSWORD@127.0.0.1:PORT}. Both change with each start. */
+    /**
+     * Returns the URI for clients, {@code redis://default:PASSWORD@127.0.0.1:PORT}. The password and port change on
+     * every start.
+     */
     public URI uri() {
         return uri;
     }
 
-    /** The router's nodes and tables. */
+    /** Returns the router's view of its nodes, including the current routing table. */
     public Fleet fleet() {
         return router.fleet();
     }
 
-    /** Ends all connections, and waits for that. Close the clients first. Does nothing the second time. */
+    /** Closes all connections and waits for the router to stop. Close the clients first. This method is idempotent. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
@@ -177,28 +190,30 @@ public final class LocalRouter implements AutoCloseable {
         Future<?> unused = channel.close().awaitUninterruptibly();
         router.close();
         loops.close();
-        if (owned != null) {
-            owned.close();
+        if (ownedSource != null) {
+            ownedSource.close();
         }
     }
 
-    /** The user {@code default}. */
-    private static final class OneUser implements Users {
-        private final byte[] right;
+    /** Authenticates only the user {@code default}. */
+    private static final class DefaultUser implements Authenticator {
+        private final byte[] expectedPassword;
 
-        OneUser(String password) {
-            right = password.getBytes(StandardCharsets.US_ASCII);
+        DefaultUser(String password) {
+            expectedPassword = password.getBytes(StandardCharsets.US_ASCII);
         }
 
         @Override
-        public boolean areRequired() {
+        public boolean isAuthRequired() {
             return true;
         }
 
         @Override
-        public void check(String user, byte[] password, String address, Consumer<Verdict> callback) {
+        public void authenticate(String user, byte[] password, String address, Consumer<Result> callback) {
             callback.accept(
-                    user.equals("default") && MessageDigest.isEqual(right, password) ? Verdict.RIGHT : Verdict.WRONG);
+                    user.equals("default") && MessageDigest.isEqual(expectedPassword, password)
+                            ? Result.ACCEPTED
+                            : Result.REJECTED);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.router;
 
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
@@ -12,7 +12,7 @@ import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +28,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The router within a program: sends each command to the node that owns its key, by the topology that a source reports, over
- * connections that all callers share.
+ * An asynchronous Redis client that sends each command to the node that owns its key. It follows the topology of a
+ * {@link TopologySource}, and all callers share its connections.
  *
  * <pre>{@code
  * try (TopologySource source = TopologySource.open(Path.of("topology.yaml"));
@@ -38,16 +38,17 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A key is written to its owner only, until {@code clockwise move --replicas} has begun replication. Then the router
- * needs the right to publish to its source, for failovers.
+ * <p>A key is written only to its owner unless replication was enabled with {@code clockwise move --replicas}. With
+ * replication, the router needs write access to the topology store in order to fail nodes over.
  *
- * <p>Nothing here waits: each method returns a stage that is completed, in the router's one thread, when the reply is there,
- * so what depends on it must not block; hand longer work to an executor. A stage fails with a {@link CommandException}.
- * Cancelling one keeps the command from being sent if it was not yet, and drops its reply otherwise. Commands of one thread
- * for one key are carried out in their order.
+ * <p>Commands do not block. Each returns a future that is completed on the router's I/O thread, so dependent actions
+ * must not block; pass longer work to an executor. A future fails with a {@link CommandException}. Canceling it drops
+ * the command if it has not been sent, and discards the reply otherwise. Commands that one thread sends for the same
+ * key are executed in order.
  *
- * <p>Thread-safe. At most 65,536 commands have no reply; more fail at once with {@code OVERLOADED}. One router is
- * one thread, which carries some hundred thousand commands a second: where that is too little, use several.
+ * <p>Thread-safe. At most 65,536 commands can be pending; further commands fail immediately with {@code OVERLOADED}. A
+ * router has one thread, which handles a few hundred thousand commands per second. Use several routers for more
+ * throughput.
  */
 public final class Router implements AutoCloseable {
 
@@ -56,7 +57,7 @@ public final class Router implements AutoCloseable {
     private final FleetLoop loop;
     private final RedisCommands commands;
 
-    private final ProgramClient shared;
+    private final InProcessClient sharedClient;
 
     private Router(TopologySource source, FleetOptions options) {
         loops = EventLoops.start("clockwise-client", 1);
@@ -64,8 +65,8 @@ public final class Router implements AutoCloseable {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
             loop = router.fleet().controlLoop();
 
-            commands = router.commands(loop, Admission.OPEN);
-            shared = new ProgramClient(loop, commands, Limits.DEFAULT);
+            commands = router.commands(loop, ClientPolicy.OPEN);
+            sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -73,7 +74,8 @@ public final class Router implements AutoCloseable {
     }
 
     /**
-     * A router by the topology of a source, which stays the caller's: fail-fast, with a check of each node a second.
+     * Creates a router with default options: commands for a node that is down fail fast, and each node is
+     * health-checked once per second. The caller remains responsible for closing the source.
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
@@ -82,7 +84,7 @@ public final class Router implements AutoCloseable {
     }
 
     /**
-     * A router with other options.
+     * Creates a router with the given options.
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
@@ -90,58 +92,62 @@ public final class Router implements AutoCloseable {
         return new Router(source, options);
     }
 
-    /** The router's nodes and tables: which topology holds, and how each node serves. */
+    /** Returns the router's view of its nodes: the current topology and the status of each node. */
     public Fleet fleet() {
         return router.fleet();
     }
 
-    /** A connection of one's own, for commands that leave something behind for the next ones, or wait. */
+    /** Opens a dedicated connection for stateful or blocking commands. */
     public Connection connection() {
-        return new Connection(new ProgramClient(loop, commands, Limits.DEFAULT));
+        return new Connection(new InProcessClient(loop, commands, Limits.DEFAULT));
     }
 
-    /** The reply to a command of words in UTF-8; see {@link #send(byte[]...)}. */
-    public CompletableFuture<Value> send(String... words) {
-        return send(bytes(words));
+    /** Sends a command whose arguments are encoded as UTF-8. See {@link #send(byte[]...)}. */
+    public CompletableFuture<Value> send(String... arguments) {
+        return send(bytes(arguments));
     }
 
     /**
-     * The reply to a command of words, its name first, as version 3 of RESP has it.
+     * Sends a command on the shared connection.
      *
-     * @return fails with a {@link CommandException} where the reply is an error, and where the command leaves something
-     *     behind for the next ones, or waits, which needs a {@link #connection}
-     * @throws IllegalArgumentException if there are no words
+     * @param arguments the command name, followed by its arguments
+     * @return the RESP3 reply. The future fails with a {@link CommandException} if the reply is an error, or if the
+     *     command is stateful or blocking and therefore needs a {@link #connection}.
+     * @throws IllegalArgumentException if {@code arguments} is empty
      */
-    public CompletableFuture<Value> send(byte[]... words) {
-        return shared.ask(this::refusal, words(words));
+    public CompletableFuture<Value> send(byte[]... arguments) {
+        return sharedClient.send(this::checkShareable, requireCommandName(arguments));
     }
 
-    /** Why a request cannot be sent over what all callers share; null where it can. */
-    private @Nullable String refusal(Request request) {
+    /** Returns the error for a request that cannot use the shared connection, or null if it can. */
+    private @Nullable String checkShareable(Request request) {
         CommandSpec spec = router.knownCommands().find(request);
-        return spec != null && (NEEDS_CONNECTION.contains(spec.treatment(request)) || CHANGES.contains(spec.name()))
-                ? "ERR '" + spec.name()
-                        + "' is about a connection, and this one is shared: use connection(); nothing was sent"
+        return spec != null
+                        && (NEEDS_CONNECTION.contains(spec.routingMode(request))
+                                || CONNECTION_STATE_COMMANDS.contains(spec.name()))
+                ? "ERR '" + spec.name() + "' needs a dedicated connection: use connection(); nothing was sent"
                 : null;
     }
 
-    private static final Set<Treatment> NEEDS_CONNECTION =
-            Set.of(Treatment.TRANSACTION, Treatment.BLOCKING, Treatment.SUBSCRIBE);
+    private static final Set<RoutingMode> NEEDS_CONNECTION =
+            Set.of(RoutingMode.TRANSACTION, RoutingMode.BLOCKING, RoutingMode.SUBSCRIBE);
 
-    /** What would change the connection for all. */
-    private static final Set<String> CHANGES = Set.of("hello", "auth", "reset", "quit", "client|setname");
+    /** Commands that would change the shared connection for all callers. */
+    private static final Set<String> CONNECTION_STATE_COMMANDS =
+            Set.of("hello", "auth", "reset", "quit", "client|setname");
 
-    static byte[][] words(byte[][] words) {
-        if (words.length == 0) {
-            throw new IllegalArgumentException("a command must have at least a name (was no words): name one");
+    static byte[][] requireCommandName(byte[][] arguments) {
+        if (arguments.length == 0) {
+            throw new IllegalArgumentException(
+                    "a command must have a name (was empty): pass the name as the first argument");
         }
-        return words;
+        return arguments;
     }
 
-    static byte[][] bytes(String... words) {
-        byte[][] bytes = new byte[words.length][];
-        for (int i = 0; i < words.length; i++) {
-            bytes[i] = bytes(words[i]);
+    static byte[][] bytes(String... arguments) {
+        byte[][] bytes = new byte[arguments.length][];
+        for (int i = 0; i < arguments.length; i++) {
+            bytes[i] = bytes(arguments[i]);
         }
         return bytes;
     }
@@ -150,28 +156,28 @@ public final class Router implements AutoCloseable {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private CompletableFuture<Value> ask(String command, byte[]... arguments) {
-        byte[][] words = new byte[arguments.length + 1][];
-        words[0] = bytes(command);
-        System.arraycopy(arguments, 0, words, 1, arguments.length);
-        return shared.ask(words);
+    private CompletableFuture<Value> execute(String command, byte[]... arguments) {
+        byte[][] request = new byte[arguments.length + 1][];
+        request[0] = bytes(command);
+        System.arraycopy(arguments, 0, request, 1, arguments.length);
+        return sharedClient.send(request);
     }
 
-    /** What a reply means, in a stage whose cancellation is that of the command. */
-    private static <T> CompletableFuture<T> as(CompletableFuture<Value> reply, Function<Value, T> meaning) {
+    /** Maps a reply, and propagates cancellation of the result back to the command. */
+    private static <T> CompletableFuture<T> mapReply(CompletableFuture<Value> reply, Function<Value, T> mapper) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<Value> unused = reply.whenComplete((value, problem) -> {
+        CompletableFuture<Value> unused = reply.whenComplete((value, cause) -> {
             try {
-                if (problem == null) {
-                    result.complete(meaning.apply(value));
+                if (cause == null) {
+                    result.complete(mapper.apply(value));
                 } else {
-                    result.completeExceptionally(problem);
+                    result.completeExceptionally(cause);
                 }
             } catch (RuntimeException e) {
                 result.completeExceptionally(e);
             }
         });
-        CompletableFuture<T> unusedToo = result.whenComplete((value, problem) -> {
+        CompletableFuture<T> unusedCancellation = result.whenComplete((value, cause) -> {
             if (result.isCancelled()) {
                 reply.cancel(false);
             }
@@ -187,105 +193,110 @@ public final class Router implements AutoCloseable {
         if (value instanceof Value.Number number) {
             return number.number();
         }
-        throw new CommandException("ERR a number was expected of a node (was " + value + ")");
+        throw new CommandException("ERR expected an integer reply from the node (was " + value + ")");
     }
 
-    /** The value of a key; empty if it has none. */
+    /** Returns the value of a key, or empty if the key does not exist. */
     public CompletableFuture<Optional<byte[]>> get(byte[] key) {
-        return as(ask("GET", key), value -> Optional.ofNullable(bytesOrNull(value)));
+        return mapReply(execute("GET", key), value -> Optional.ofNullable(bytesOrNull(value)));
     }
 
-    /** The value of a key as text in UTF-8; empty if it has none. */
+    /** Returns the value of a key decoded as UTF-8, or empty if the key does not exist. */
     public CompletableFuture<Optional<String>> get(String key) {
-        return as(
-                ask("GET", bytes(key)),
+        return mapReply(
+                execute("GET", bytes(key)),
                 value -> Optional.ofNullable(bytesOrNull(value))
                         .map(bytes -> new String(bytes, StandardCharsets.UTF_8)));
     }
 
-    /** The values of keys, in their order, those at several nodes too; empty where a key has none. */
+    /**
+     * Returns the values of the given keys in order, with an empty element for each missing key. The keys may be on
+     * different nodes.
+     */
     public CompletableFuture<List<Optional<byte[]>>> getAll(Collection<byte[]> keys) {
         if (keys.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return as(ask("MGET", keys.toArray(new byte[0][])), value -> {
+        return mapReply(execute("MGET", keys.toArray(new byte[0][])), value -> {
             List<Optional<byte[]>> values = new ArrayList<>();
-            for (Value each : ((Value.Values) value).values()) {
-                if (each instanceof Value.Error error) {
+            for (Value element : ((Value.Values) value).values()) {
+                if (element instanceof Value.Error error) {
                     throw new CommandException(error.text());
                 }
-                values.add(Optional.ofNullable(bytesOrNull(each)));
+                values.add(Optional.ofNullable(bytesOrNull(element)));
             }
             return values;
         });
     }
 
-    /** Sets the value of a key, which then does not expire. */
+    /** Sets the value of a key and removes any expiration. */
     public CompletableFuture<Void> set(byte[] key, byte[] value) {
-        return as(ask("SET", key, value), done -> null);
+        return mapReply(execute("SET", key, value), done -> null);
     }
 
-    /** Sets the value of a key as text in UTF-8; it then does not expire. */
+    /** Sets a key to a UTF-8 string and removes any expiration. */
     public CompletableFuture<Void> set(String key, String value) {
         return set(bytes(key), bytes(value));
     }
 
     /**
-     * Sets the value of a key, which expires after some time.
+     * Sets the value of a key with a time to live.
      *
-     * @param life at least a millisecond; what is less than one is cut off
+     * @param ttl at least one millisecond; truncated to whole milliseconds
      */
-    public CompletableFuture<Void> set(byte[] key, byte[] value, Duration life) {
-        return as(ask("SET", key, value, bytes("PX"), bytes(Long.toString(life.toMillis()))), done -> null);
+    public CompletableFuture<Void> set(byte[] key, byte[] value, Duration ttl) {
+        return mapReply(execute("SET", key, value, bytes("PX"), bytes(Long.toString(ttl.toMillis()))), done -> null);
     }
 
-    /** Sets the value of a key if it has none; whether it had none. */
+    /** Sets a key if it does not exist, and returns whether it was set. */
     public CompletableFuture<Boolean> setIfAbsent(byte[] key, byte[] value) {
-        return as(ask("SET", key, value, bytes("NX")), reply -> reply instanceof Value.Text);
+        return mapReply(execute("SET", key, value, bytes("NX")), reply -> reply instanceof Value.Text);
     }
 
-    /** Sets the values of keys, those at several nodes too: each node's at once, but not all together. */
+    /**
+     * Sets several keys, which may be on different nodes. The update is atomic within each node, but not across nodes.
+     */
     public CompletableFuture<Void> setAll(Map<byte[], byte[]> values) {
         if (values.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        List<byte[]> words = new ArrayList<>();
-        values.forEach((key, value) -> words.addAll(List.of(key, value)));
-        return as(ask("MSET", words.toArray(new byte[0][])), done -> null);
+        List<byte[]> arguments = new ArrayList<>();
+        values.forEach((key, value) -> arguments.addAll(List.of(key, value)));
+        return mapReply(execute("MSET", arguments.toArray(new byte[0][])), done -> null);
     }
 
-    /** Deletes a key; whether it was there. */
+    /** Deletes a key, and returns whether it existed. */
     public CompletableFuture<Boolean> delete(byte[] key) {
-        return as(ask("DEL", key), reply -> number(reply) > 0);
+        return mapReply(execute("DEL", key), reply -> number(reply) > 0);
     }
 
-    /** Deletes a key; whether it was there. */
+    /** Deletes a key, and returns whether it existed. */
     public CompletableFuture<Boolean> delete(String key) {
         return delete(bytes(key));
     }
 
-    /** Whether a key is there. */
+    /** Returns whether a key exists. */
     public CompletableFuture<Boolean> exists(byte[] key) {
-        return as(ask("EXISTS", key), reply -> number(reply) > 0);
+        return mapReply(execute("EXISTS", key), reply -> number(reply) > 0);
     }
 
-    /** Lets a key expire after some time; whether it is there. */
-    public CompletableFuture<Boolean> expire(byte[] key, Duration life) {
-        return as(ask("PEXPIRE", key, bytes(Long.toString(life.toMillis()))), reply -> number(reply) > 0);
+    /** Sets the time to live of a key, and returns whether the key exists. */
+    public CompletableFuture<Boolean> expire(byte[] key, Duration ttl) {
+        return mapReply(execute("PEXPIRE", key, bytes(Long.toString(ttl.toMillis()))), reply -> number(reply) > 0);
     }
 
-    /** Adds to the number that a key has, 0 if it has none; the sum. */
+    /** Increments a key by {@code delta} and returns the new value. A missing key counts as 0. */
     public CompletableFuture<Long> add(byte[] key, long delta) {
-        return as(ask("INCRBY", key, bytes(Long.toString(delta))), Router::number);
+        return mapReply(execute("INCRBY", key, bytes(Long.toString(delta))), Router::number);
     }
 
     /**
-     * Ends all connections, and waits for that: commands without a reply fail. Does nothing the second time. Not
-     * to be called in a stage of its own.
+     * Closes all connections and waits for the router to stop. Pending commands fail. This method is idempotent, and
+     * must not be called from a callback of one of this router's futures.
      */
     @Override
     public void close() {
-        shared.close();
+        sharedClient.close();
         router.close();
         loops.close();
     }

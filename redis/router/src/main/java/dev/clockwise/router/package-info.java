@@ -6,27 +6,26 @@
  * {@code standalone}, {@code replication.routing} and {@code cluster.routing} implement. {@code docs/architecture.md} lists all
  * packages.
  *
- * <p><b>GET user:42</b> stays in one thread, the client's event loop:
+ * <p><b>GET user:42</b> is handled entirely in the client's event loop:
  *
  * <pre>
- * client.ClientChannel.channelRead  bytes arrive
- * client.ClientSession.serve        they become a request, if FlowControl lets one more be in flight
- * command.RedisCommands.serve       classifies it, and reserves its place in the ReplyQueue
- * command.CommandExecutor.execute   offers it to the backend of the current routing table
- * backend.Backend.tryExecute        route.Planner.onlyOwner gives the key its node
- * node.CallQueue.add                the same bytes leave on the connection that all share
+ * client.ClientChannel.channelRead    receives the bytes
+ * client.ClientSession.serveRequests  parses a request, unless FlowControl has paused the client
+ * command.RedisCommands.serve         classifies it, and reserves its position in the ReplyQueue
+ * command.CommandExecutor.execute     passes it to the backend of the current routing table
+ * backend.Backend.tryExecute          finds the node with route.RoutePlanner.singleKeyOwner
+ * node.CallQueue.add                  forwards the same bytes on the shared connection
  *
- * node.NodeLink.channelRead         the reply arrives
- * node.CallQueue.received           it belongs to the oldest call
- * client.ReplyQueue.complete        it leaves after all earlier replies
+ * node.NodeLink.channelRead           receives the reply
+ * node.CallQueue.onReply              matches it with the oldest call
+ * client.ReplyQueue.complete          writes it after all earlier replies
  * </pre>
  *
- * <p><b>MGET over three nodes</b> differs in the middle. {@code Planner.plan} cuts it into three parts, and the backend
- * sends them. {@code client.JoinedReply} waits for all three replies, and {@code ReplyJoins} puts the values into
- * the order of the keys.
+ * <p><b>MGET over three nodes</b> is split into three parts by {@code RoutePlanner.plan}. {@code client.JoinedReply}
+ * waits for the three replies, and {@code ReplyMerger} puts the values in key order.
  *
- * <p><b>A topology change</b> has four steps, and {@code fleet.Fleet.change} shows them. {@code FleetLoop} does the work in
- * each event loop. During a move, {@code route.Holds} says which commands wait in the executor.
+ * <p><b>A topology change</b> is applied by {@code fleet.Fleet.applyRevision}, and adopted by each {@code FleetLoop}.
+ * During resharding, {@code route.HoldPolicy} decides which commands must wait.
  */
 @NullMarked
 package dev.clockwise.router;

@@ -79,7 +79,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void nodesFleetAndClientsKnowNoCommands() {
+    void connectionAndFleetPackagesDoNotDependOnCommandCode() {
         noClasses()
                 .that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client"))
                 .should()
@@ -90,7 +90,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void connectionsKnowNoFenceAndNoStore() {
+    void nodePackageDoesNotDependOnFencingOrTheStore() {
         noClasses()
                 .that()
                 .resideInAnyPackage("..router.node")
@@ -100,7 +100,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void onlyRouteGivesAKeyItsNode() {
+    void onlyRoutingCodeLooksUpKeyOwners() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("..router.route")
@@ -115,7 +115,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void timeChanceAndConnectionsComeThroughTheEnvironment() {
+    void timeRandomnessAndConnectionsComeFromTheEnvironment() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(EventLoops.class)

@@ -70,14 +70,14 @@ class LocalRouterTest {
 
     private TestClient talk(LocalRouter router) throws IOException {
         TestClient talk = own(new TestClient(router.uri().getPort()));
-        assertThat(talk.ask("AUTH " + router.uri().getUserInfo().replace(':', ' ')))
+        assertThat(talk.call("AUTH " + router.uri().getUserInfo().replace(':', ' ')))
                 .isEqualTo(OK);
         return talk;
     }
 
     private String at(int server, String command) throws IOException {
         try (TestClient talk = servers.get(server).connect()) {
-            return talk.ask(command);
+            return talk.call(command);
         }
     }
 
@@ -91,15 +91,15 @@ class LocalRouterTest {
     }
 
     private static String exec(TestClient talk, String... commands) throws IOException {
-        assertThat(talk.ask("MULTI")).isEqualTo(OK);
+        assertThat(talk.call("MULTI")).isEqualTo(OK);
         for (String command : commands) {
-            assertThat(talk.ask(command)).as(command).isEqualTo("+QUEUED\r\n");
+            assertThat(talk.call(command)).as(command).isEqualTo("+QUEUED\r\n");
         }
-        return talk.ask("EXEC");
+        return talk.call("EXEC");
     }
 
     @Test
-    void itsUriServesClientsAndNobodyElse() throws Exception {
+    void onlyClientsWithTheUriPasswordAreServed() throws Exception {
         LocalRouter router = start(SLOTS, 2);
         try (Jedis jedis = new Jedis(router.uri());
                 RedisClient lettuce = RedisClient.create(router.uri().toString());
@@ -107,28 +107,28 @@ class LocalRouterTest {
                 TestClient stranger = new TestClient(router.uri().getPort())) {
             jedis.set("user:42", "Ada");
             assertThat(connection.sync().get("user:42")).isEqualTo("Ada");
-            assertThat(stranger.ask("GET user:42")).startsWith("-NOAUTH");
-            assertThat(stranger.ask("AUTH guess")).startsWith("-WRONGPASS");
+            assertThat(stranger.call("GET user:42")).startsWith("-NOAUTH");
+            assertThat(stranger.call("AUTH guess")).startsWith("-WRONGPASS");
         }
         router.close();
         assertThatThrownBy(() -> new TestClient(router.uri().getPort()).close()).isInstanceOf(ConnectException.class);
     }
 
     @Test
-    void keysOfATagPrefixGoTogether() throws Exception {
+    void keysWithATagPrefixShareANode() throws Exception {
         TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.ask("SET bull:0 v")).isEqualTo(OK);
+        assertThat(talk.call("SET bull:0 v")).isEqualTo(OK);
         for (int i = 0; i < 20; i++) {
-            assertThat(talk.ask("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
+            assertThat(talk.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
         }
-        assertThat(talk.ask("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/frameworks.md");
+        assertThat(talk.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/frameworks.md");
     }
 
     @Test
     void oneNodeAcceptsAllKeys() throws Exception {
         TestClient talk = talk(start("type: ring", 1));
-        assertThat(talk.ask("RPUSH a v") + talk.ask("RENAME a b")).isEqualTo(":1\r\n" + OK);
-        assertThat(talk.ask("BRPOP a b 1")).contains("b", "v");
+        assertThat(talk.call("RPUSH a v") + talk.call("RENAME a b")).isEqualTo(":1\r\n" + OK);
+        assertThat(talk.call("BRPOP a b 1")).contains("b", "v");
     }
 
     @Test
@@ -138,7 +138,7 @@ class LocalRouterTest {
         String b = keyOf(router, 1);
         TestClient talk = talk(router);
         for (String protocol : List.of("2", "3")) {
-            talk.ask("HELLO " + protocol);
+            talk.call("HELLO " + protocol);
             assertThat(exec(
                             talk,
                             "PING",
@@ -162,15 +162,15 @@ class LocalRouterTest {
         String a = keyOf(router, 0);
         String b = keyOf(router, 1);
         TestClient talk = talk(router);
-        assertThat(talk.ask("WATCH " + a) + talk.ask("MULTI")).isEqualTo(OK + OK);
-        assertThat(talk.ask("SET " + b + " 1"))
+        assertThat(talk.call("WATCH " + a) + talk.call("MULTI")).isEqualTo(OK + OK);
+        assertThat(talk.call("SET " + b + " 1"))
                 .startsWith("-CROSSNODE")
                 .contains("transaction=False", "docs/frameworks.md");
-        assertThat(talk.ask("EXEC")).startsWith("-EXECABORT");
-        assertThat(talk.ask("MULTI") + talk.ask("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
-        assertThat(talk.ask("RENAME " + a + " " + b)).startsWith("-CROSSNODE");
-        assertThat(talk.ask("EXEC")).startsWith("-EXECABORT");
-        assertThat(talk.ask("EXISTS " + a + " " + b)).isEqualTo(":0\r\n");
+        assertThat(talk.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(talk.call("MULTI") + talk.call("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
+        assertThat(talk.call("RENAME " + a + " " + b)).startsWith("-CROSSNODE");
+        assertThat(talk.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(talk.call("EXISTS " + a + " " + b)).isEqualTo(":0\r\n");
     }
 
     @Test
@@ -184,9 +184,9 @@ class LocalRouterTest {
                 .contains("OOM")
                 .doesNotContain("EXECABORT");
         servers.get(1).close();
-        await().until(() -> talk.ask("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
+        await().until(() -> talk.call("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
         assertThat(exec(talk, both)).startsWith("-EXECABORT").contains("NODEDOWN");
-        assertThat(talk.ask("GET " + keyOf(router, 0))).isEqualTo("$1\r\n1\r\n");
+        assertThat(talk.call("GET " + keyOf(router, 0))).isEqualTo("$1\r\n1\r\n");
     }
 
     @Test
@@ -195,50 +195,52 @@ class LocalRouterTest {
         LocalRouter router = start(SLOTS, 1, Option.EXACT_SUBSCRIBERS);
         List<TestClient> subscribers = List.of(talk(router), talk(router), talk(router));
         for (TestClient subscriber : subscribers) {
-            assertThat(subscriber.ask("SUBSCRIBE " + channel)).endsWith(":1\r\n");
+            assertThat(subscriber.call("SUBSCRIBE " + channel)).endsWith(":1\r\n");
         }
         TestClient talk = talk(router);
-        assertThat(talk.ask("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
+        assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
         write(SLOTS, 2, 2);
         await().until(() -> router.fleet().table().topology().epoch() == 2);
-        assertThat(talk.ask("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
-        assertThat(talk.ask("PUBLISH " + channel + " hello")).isEqualTo(":3\r\n");
+        assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
+        assertThat(talk.call("PUBLISH " + channel + " hello")).isEqualTo(":3\r\n");
         for (TestClient subscriber : subscribers) {
             assertThat(subscriber.read()).asString(StandardCharsets.UTF_8).endsWith("hello\r\n");
         }
         subscribers.get(0).close();
         await().untilAsserted(
-                        () -> assertThat(talk.ask("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
+                        () -> assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
     }
 
     @Test
-    void settingsAreReadIfAllNodesAgreeAndAreNeverChanged() throws Exception {
+    void configGetRequiresIdenticalNodesAndConfigSetChangesNothing() throws Exception {
         TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.ask("CONFIG GET notify-keyspace-events")).isEqualTo(at(0, "CONFIG GET notify-keyspace-events"));
-        assertThat(talk.ask("CONFIG GET port")).startsWith("-ERR the nodes differ in port (n0 and n1)");
-        assertThat(talk.ask("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
-        assertThat(talk.ask("CONFIG SET notify-keyspace-events KEA")).startsWith("-ERR CONFIG SET may change nothing");
+        assertThat(talk.call("CONFIG GET notify-keyspace-events"))
+                .isEqualTo(at(0, "CONFIG GET notify-keyspace-events"));
+        assertThat(talk.call("CONFIG GET port")).startsWith("-ERR the nodes differ in port (n0 and n1)");
+        assertThat(talk.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
+        assertThat(talk.call("CONFIG SET notify-keyspace-events KEA"))
+                .startsWith("-ERR CONFIG SET cannot change settings");
         assertThat(at(0, "CONFIG GET notify-keyspace-events")).contains("gxE");
         assertThat(at(0, "CONFIG SET masterauth sesame") + at(1, "CONFIG SET masterauth sesame"))
                 .isEqualTo(OK + OK);
-        assertThat(talk.ask("CONFIG GET masterauth") + talk.ask("CONFIG GET requirepas*"))
+        assertThat(talk.call("CONFIG GET masterauth") + talk.call("CONFIG GET requirepas*"))
                 .isEqualTo("*0\r\n*0\r\n");
-        assertThat(talk.ask("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
-        talk.ask("HELLO 3");
-        assertThat(talk.ask("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
-        assertThat(talk.ask("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
-        assertThat(talk.ask("CONFIG GET port")).startsWith("-ERR the nodes differ");
-        assertThat(talk.ask("CONFIG GET masterauth")).isEqualTo("%0\r\n");
+        assertThat(talk.call("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
+        talk.call("HELLO 3");
+        assertThat(talk.call("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
+        assertThat(talk.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
+        assertThat(talk.call("CONFIG GET port")).startsWith("-ERR the nodes differ");
+        assertThat(talk.call("CONFIG GET masterauth")).isEqualTo("%0\r\n");
     }
 
     @Test
-    void itDescribesItselfAsOnePlainServer() throws Exception {
+    void routerPresentsItselfAsOneStandaloneServer() throws Exception {
         TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.ask("READONLY")).isEqualTo("-ERR This instance has cluster support disabled\r\n");
+        assertThat(talk.call("READONLY")).isEqualTo("-ERR This instance has cluster support disabled\r\n");
         String version = at(0, "INFO server").replaceFirst("(?s).*redis_version:(\\S+).*", "$1");
-        assertThat(talk.ask("INFO"))
+        assertThat(talk.call("INFO"))
                 .contains("redis_version:" + version + "\r\n", "role:master", "loading:0")
                 .doesNotContain("tcp_port");
-        await().untilAsserted(() -> assertThat(talk.ask("HELLO")).contains("\r\n" + version + "\r\n"));
+        await().untilAsserted(() -> assertThat(talk.call("HELLO")).contains("\r\n" + version + "\r\n"));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -87,8 +87,8 @@ class VirtualClockTest implements Environment {
             ByteBuf bytes = (ByteBuf) message;
             RequestReader reader = new RequestReader(Limits.DEFAULT);
             for (Request request = reader.read(bytes); request != null; request = reader.read(bytes)) {
-                if (!request.is(0, "incr")) {
-                    ChannelFuture unused = context.writeAndFlush(RedisProtocol.RESP2.write(RespWriter::nothing));
+                if (!request.argumentEquals(0, "incr")) {
+                    ChannelFuture unused = context.writeAndFlush(RedisProtocol.RESP2.write(RespWriter::nullValue));
                 }
                 request.release();
             }
@@ -97,7 +97,7 @@ class VirtualClockTest implements Environment {
     }
 
     @Test
-    void aTimeoutOfAnHourEndsWhenTheTestSaysSo() {
+    void oneHourTimeoutFiresWhenTheVirtualClockAdvances() {
         Channel node = new ServerBootstrap()
                 .group(loop)
                 .channel(LocalServerChannel.class)
@@ -110,8 +110,8 @@ class VirtualClockTest implements Environment {
         try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().controlLoop();
-            Connection client =
-                    new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN), Limits.DEFAULT));
+            Connection client = new Connection(
+                    new InProcessClient(nodes, router.commands(nodes, ClientPolicy.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
             CompletableFuture<String> lost =
                     client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));

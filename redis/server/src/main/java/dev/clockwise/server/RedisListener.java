@@ -1,20 +1,20 @@
 package dev.clockwise.server;
 
-import dev.clockwise.inspect.OldValueWatch;
-import dev.clockwise.inspect.OldValues;
-import dev.clockwise.inspect.RouterPresence;
-import dev.clockwise.router.command.session.Clients;
+import dev.clockwise.inspect.PresenceAnnouncer;
+import dev.clockwise.inspect.StaleValueMonitor;
+import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.hot.KeySamples;
-import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.ClientFilter;
-import dev.clockwise.server.front.Refusals;
+import dev.clockwise.server.front.RejectionCounters;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.hot.HotKeyDetector;
 import dev.clockwise.server.hot.HotKeyOptions;
-import dev.clockwise.server.hot.HotKeys;
 import dev.clockwise.topology.TopologySource;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -29,85 +29,84 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Listens for clients that speak RESP, and sends each of their commands to the node that owns its key. Thread-safe.
- */
+/** Accepts Redis clients on one port and routes each command to the node that owns its key. Thread-safe. */
 public final class RedisListener implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisListener.class);
 
-    private static final WriteBufferWaterMark UNREAD_REPLIES = new WriteBufferWaterMark(128 << 10, 256 << 10);
+    private static final WriteBufferWaterMark REPLY_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 1024;
 
-    private final Threads threads;
+    private final ServerThreads threads;
     private final boolean ownsThreads;
-    private final OldValueWatch oldValues;
-    private final RouterPresence presence;
+    private final StaleValueMonitor staleValueWatch;
+    private final PresenceAnnouncer presence;
     private final TopologySource source;
     private final RedisRouter router;
-    private final HotKeys hotKeys;
+    private final HotKeyDetector hotKeys;
     private final HotKeyOptions hotKeyOptions;
     private final String cluster;
-    private final int mostClients;
+    private final int maxClients;
     private final ClientAcceptor acceptor;
     private final Channel channel;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
     private RedisListener(
-            Threads threads,
+            ServerThreads threads,
             boolean ownsThreads,
             TopologySource source,
             RedisRouter router,
-            HotKeys hotKeys,
+            HotKeyDetector hotKeys,
             RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
-        oldValues = OldValueWatch.of(router.fleet());
-        presence = new RouterPresence(router.fleet(), options.standInLife());
+        staleValueWatch = StaleValueMonitor.start(router.fleet());
+        presence = new PresenceAnnouncer(router.fleet(), options.rerouteTtl());
         this.source = source;
         this.router = router;
         this.hotKeys = hotKeys;
         hotKeyOptions = options.hotKeys();
         cluster = options.cluster();
-        mostClients = options.front().limits().clients();
-        acceptor = new ClientAcceptor(router, options.front(), threads.passwords());
-        Descriptors descriptors = threads.loops().descriptors();
+        maxClients = options.clients().limits().maxClients();
+        acceptor = new ClientAcceptor(router, options.clients(), threads.passwordExecutor());
+        DescriptorBudget descriptors = threads.loops().descriptors();
         int loops = router.fleet().loops().size();
-        descriptors.keep(() ->
-                OpenFiles.forNodes(router.fleet().table().topology().nodes().size(), loops));
+        descriptors.reserve(() -> OpenFileLimits.forNodes(
+                router.fleet().table().topology().nodes().size(), loops));
         ServerBootstrap bootstrap = new ServerBootstrap();
-        threads.loops().keepAlive(bootstrap);
+        threads.loops().enableKeepAlive(bootstrap);
         ChannelFuture bound = bootstrap
                 .group(threads.loops().group())
-                .channelFactory(() -> threads.loops().listener(options.address().getAddress()))
+                .channelFactory(
+                        () -> threads.loops().newServerChannel(options.address().getAddress()))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_REPLIES)
-                .handler(new ClientFilter(options.front(), descriptors, acceptor.refusals()))
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, REPLY_WATER_MARK)
+                .handler(new ClientFilter(options.clients(), descriptors, acceptor.rejections()))
                 .childHandler(acceptor)
                 .bind(options.address())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(new ListenRefusal(options.address(), bound.cause()).toString(), bound.cause());
+            throw new IOException(new BindFailure(options.address(), bound.cause()).toString(), bound.cause());
         }
         channel = bound.channel();
-        TlsFiles tls = options.front().tls();
+        TlsFiles tls = options.clients().tls();
         if (tls != null) {
-            tls.watch(threads.files());
+            tls.watch(threads.certificateReloader());
         }
     }
 
     /**
-     * Starts in front of the nodes of a topology; it listens when this returns.
+     * Starts a listener for a topology. The port is bound when this method returns.
      *
-     * @throws IOException if it cannot listen where it should
-     * @throws IllegalArgumentException if a node of the topology has no address
+     * @throws IOException if the address cannot be bound
+     * @throws IllegalArgumentException if a node has no address
      */
     public static RedisListener start(TopologySource source, RedisListenerOptions options) throws IOException {
-        Threads threads = Threads.start(options.threads());
+        ServerThreads threads = ServerThreads.start(options.threads());
         try {
             return start(threads, true, source, options);
         } catch (IOException | RuntimeException e) {
@@ -116,116 +115,117 @@ public final class RedisListener implements AutoCloseable {
         }
     }
 
-    /** Starts on the given threads. Unless the listener {@code owns} them, the caller closes them after it. */
-    static RedisListener start(Threads threads, boolean owns, TopologySource source, RedisListenerOptions options)
+    /**
+     * Starts a listener on existing threads. Unless {@code ownsThreads} is set, the caller must close them after
+     * closing the listener.
+     */
+    static RedisListener start(
+            ServerThreads threads, boolean ownsThreads, TopologySource source, RedisListenerOptions options)
             throws IOException {
-        HotKeys hotKeys = new HotKeys(System::nanoTime);
+        HotKeyDetector hotKeys = new HotKeyDetector(System::nanoTime);
         boolean detect = options.hotKeys().detect();
         RedisRouter router = new RedisRouter(
                 source,
                 threads.loops(),
                 options.fleet(),
-                options.standInLife(),
+                options.rerouteTtl(),
                 detect ? hotKeys : KeySamples.NONE,
                 options.hotKeys().nearCache());
         try {
             if (detect) {
-                hotKeys.follow(router);
+                hotKeys.startReviewing(router);
             }
-            FleetLog.warnOfSlips("cluster " + options.cluster(), source.current());
-            return new RedisListener(threads, owns, source, router, hotKeys, options);
+            FleetLog.warnAboutLikelyMistakes("cluster " + options.cluster(), source.current());
+            return new RedisListener(threads, ownsThreads, source, router, hotKeys, options);
         } catch (IOException | RuntimeException e) {
             router.close();
             throw e;
         }
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) channel.localAddress();
     }
 
-    /** What the cluster is called that it serves. */
+    /** Returns the name of this listener's entry under {@code clusters} in the configuration. */
     public String cluster() {
         return cluster;
     }
 
-    /** So many clients may be there at a time. */
-    public int mostClients() {
-        return mostClients;
+    /** Returns the maximum number of concurrent clients. */
+    public int maxClients() {
+        return maxClients;
     }
 
-    /** Where its topology comes from. */
     public TopologySource source() {
         return source;
     }
 
-    /** The router behind it. */
     public RedisRouter router() {
         return router;
     }
 
-    /** Its busiest keys; none without detection. */
-    public HotKeys hotKeys() {
+    /** Returns the hot key statistics, which are empty if detection is disabled. */
+    public HotKeyDetector hotKeys() {
         return hotKeys;
     }
 
-    /** What it does about hot keys. */
     public HotKeyOptions hotKeyOptions() {
         return hotKeyOptions;
     }
 
-    /** Its nodes. */
+    /** Returns the Redis nodes behind this listener. */
     public Fleet fleet() {
         return router.fleet();
     }
 
-    /** From now on each node shows what is served there, so that an audit may remove stray keys. Call it once. */
+    /**
+     * Starts advertising the served topology version on each node, which an audit checks before removing stray keys.
+     * Call at most once.
+     */
     public void startPresence() {
         if (!fleet().table().isCluster()) {
             presence.start();
         }
     }
 
-    /** The old values that the last change of the placement brought back. */
-    public OldValues oldValues() {
-        return oldValues.latest();
+    /** Returns the stale values that the last placement change exposed. */
+    public StaleValues staleValues() {
+        return staleValueWatch.latest();
     }
 
-    /** Its clients. */
-    public Clients clients() {
+    /** Returns the connected clients. */
+    public ClientRegistry clients() {
         return router.clients();
     }
 
-    /** Whether it accepts no more clients. */
+    /** Returns whether the listener has stopped accepting clients. */
     public boolean isDraining() {
         return draining;
     }
 
-    /** How many clients it refused or closed. */
-    public Refusals refusals() {
-        return acceptor.refusals();
+    /** Returns the counts of rejected and disconnected clients. */
+    public RejectionCounters rejections() {
+        return acceptor.rejections();
     }
 
-    /**
-     * Accepts no more clients, lets those that are there get the replies that they wait for, for so long at most, and
-     * closes.
-     */
-    public void drain(Duration patience) {
-        leave();
-        threads.await(patience, clients().all()::isEmpty);
+    /** Shuts down gracefully: stops accepting clients, waits up to {@code timeout} for pending replies, and closes. */
+    public void drain(Duration timeout) {
+        startDraining();
+        threads.await(timeout, clients().all()::isEmpty);
         close();
     }
 
-    /** Accepts no more clients, and lets go of those that are there once they have their replies. */
-    void leave() {
+    /** Stops accepting clients, and closes each existing connection after its pending replies are sent. */
+    void startDraining() {
         draining = true;
-        LOG.info("cluster {} takes no more clients; those that are there get their replies", cluster);
+        LOG.info("cluster {} is draining: accepting no new clients and finishing pending replies", cluster);
         await(channel.close());
         clients().all().forEach(client -> client.session().drain());
     }
 
-    /** Closes at once: clients without a reply get none. Does nothing the second time, or after {@link #drain}. */
+    /** Closes immediately, dropping pending replies. Idempotent. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {

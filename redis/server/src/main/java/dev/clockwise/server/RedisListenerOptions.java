@@ -2,48 +2,48 @@ package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.server.front.FrontOptions;
+import dev.clockwise.server.front.ClientOptions;
 import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * How a listener serves and routes.
+ * The configuration of a {@link RedisListener}.
  *
- * @param cluster what it is called
- * @param address where it listens; any free port for port 0
- * @param threads how many event loops serve
- * @param fleet how the nodes are reached
- * @param standInLife how long what is written at nodes that stand in for others lives there at most, if it reroutes
- * @param front who may come, and how much each client may ask
- * @param hotKeys what it does about hot keys
+ * @param cluster the name used in logs and in the {@code cluster} metric label
+ * @param address the address to bind; port 0 picks a free port
+ * @param threads the number of event loops
+ * @param fleet the options for connections to nodes
+ * @param rerouteTtl the maximum TTL of keys written to a fallback node while their owner is down
+ * @param clients the access control and limits for clients
+ * @param hotKeys the options for hot key detection and caching
  */
 public record RedisListenerOptions(
         String cluster,
         InetSocketAddress address,
         int threads,
         FleetOptions fleet,
-        Duration standInLife,
-        FrontOptions front,
+        Duration rerouteTtl,
+        ClientOptions clients,
         HotKeyOptions hotKeys) {
 
-    /** A listener of the cluster {@code redis}, for whoever comes. */
+    /** Creates default options, with the name {@code redis} and no authentication. */
     public RedisListenerOptions(InetSocketAddress address, int threads, FleetOptions fleet) {
-        this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, FrontOptions.OPEN, HotKeyOptions.DEFAULT);
+        this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, ClientOptions.OPEN, HotKeyOptions.DEFAULT);
     }
 
-    /** These with another life of what is written at stand-ins. */
-    public RedisListenerOptions withStandInLife(Duration life) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, life, front, hotKeys);
+    /** Returns a copy with a different TTL for rerouted writes. */
+    public RedisListenerOptions withRerouteTtl(Duration ttl) {
+        return new RedisListenerOptions(cluster, address, threads, fleet, ttl, clients, hotKeys);
     }
 
-    /** These with other options for hot keys. */
+    /** Returns a copy with different hot key options. */
     public RedisListenerOptions withHotKeys(HotKeyOptions options) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, standInLife, front, options);
+        return new RedisListenerOptions(cluster, address, threads, fleet, rerouteTtl, clients, options);
     }
 
-    /** Returns a copy with other options for clients. */
-    public RedisListenerOptions withFront(FrontOptions options) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, standInLife, options, hotKeys);
+    /** Returns a copy with different client options. */
+    public RedisListenerOptions withClients(ClientOptions options) {
+        return new RedisListenerOptions(cluster, address, threads, fleet, rerouteTtl, options, hotKeys);
     }
 }

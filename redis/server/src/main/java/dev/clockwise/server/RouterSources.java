@@ -5,24 +5,24 @@ import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import java.nio.file.Path;
 
-/** How a router follows its topology. It keeps a local copy of a store on other servers, but none of a file. */
+/** Opens topology sources for routers. The topology from a remote store is also cached in a local file. */
 public final class RouterSources {
 
     private RouterSources() {}
 
-    /** Describes the source of that name. Only documents that a router can serve get into the copy. */
-    public static StoreSource.Builder builder(String name) {
-        StoreSource.Builder builder = StoreSource.builder(Stores.open(name));
-        return Stores.isFile(name)
+    /** Returns a builder for the given file or store URL. Only documents that a router can serve are cached. */
+    public static StoreSource.Builder builder(String location) {
+        StoreSource.Builder builder = StoreSource.builder(Stores.open(location));
+        return Stores.isFile(location)
                 ? builder
-                : builder.localCopyIn(stateFolder()).check(Fleet::requireServable);
+                : builder.localCopyIn(stateDirectory()).check(Fleet::requireServable);
     }
 
-    /** Returns the folder for local state, which {@code CLOCKWISE_STATE} can name. */
-    public static Path stateFolder() {
-        String chosen = System.getenv().getOrDefault("CLOCKWISE_STATE", "");
-        return chosen.isEmpty()
+    /** Returns the directory for local state, which {@code CLOCKWISE_STATE} overrides. */
+    public static Path stateDirectory() {
+        String configured = System.getenv().getOrDefault("CLOCKWISE_STATE", "");
+        return configured.isEmpty()
                 ? Path.of(System.getProperty("user.home"), ".local", "state", "clockwise")
-                : Path.of(chosen);
+                : Path.of(configured);
     }
 }

@@ -1,7 +1,7 @@
 /**
- * The router as a server. Begin at {@code Server}: it starts one {@code RedisListener} for each cluster, and all share
- * the same {@code Threads}. A listener binds a port and gives each new client to {@code front}. {@code document} reads
- * the settings. {@code admin} answers operators over HTTP, and {@code page} is what their browser shows.
+ * The router as a network server. The entry point is {@code RouterServer}, which starts one {@code RedisListener} per
+ * configured fleet on shared {@code ServerThreads}. The subpackages are {@code front} (client admission, TLS and
+ * authentication), {@code document} (configuration), {@code admin} (the HTTP API) and {@code page} (the web UI).
  */
 @NullMarked
 package dev.clockwise.server;

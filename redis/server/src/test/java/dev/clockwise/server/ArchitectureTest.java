@@ -14,7 +14,7 @@ class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {
         super(
-                Server.class,
+                RouterServer.class,
                 List.of(
                         "dev.clockwise.server.page",
                         "dev.clockwise.server.front",
@@ -68,7 +68,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void onlyWhatOperatorsAskIsByHttpAndMeasured() {
+    void onlyTheAdminPackageUsesHttpAndMetricsLibraries() {
         noClasses()
                 .that(not(resideInAnyPackage("dev.clockwise.server.admin")))
                 .should()

@@ -82,7 +82,7 @@ class ClusterFieldsTest {
     }
 
     @Test
-    void policyAndTtlDecideWhatBecomesOfKeysOfANodeThatIsDown() throws Exception {
+    void policyAndTtlControlKeysOfADownNode() throws Exception {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
                 TestServer site = TestServer.ofDocument(
@@ -96,26 +96,26 @@ class ClusterFieldsTest {
                 TestClient failed = new TestClient(port(site, 1));
                 TestClient longer = new TestClient(port(site, 2))) {
             String key = keyOf(site, "a");
-            assertThat(failed.ask("SET " + key + " before")).isEqualTo("+OK\r\n");
+            assertThat(failed.call("SET " + key + " before")).isEqualTo("+OK\r\n");
             assertThat(one.process().destroyForcibly()).isTrue();
             awaitDown(site);
-            assertThat(failed.ask("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
-            assertThat(longer.ask("SET " + key + " 1")).isEqualTo("+OK\r\n");
+            assertThat(failed.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
+            assertThat(longer.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
             assertThat(life(longer, key)).as("the default").isBetween(2_001L, 30_000L);
-            assertThat(rerouted.ask("SET " + key + " 1")).isEqualTo("+OK\r\n");
+            assertThat(rerouted.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
             assertThat(life(rerouted, key)).isBetween(0L, 2_000L);
             assertThat(options(site, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
         }
     }
 
     private static long life(TestClient talk, String key) throws IOException {
-        return Long.parseLong(talk.ask("PTTL " + key).substring(1).trim());
+        return Long.parseLong(talk.call("PTTL " + key).substring(1).trim());
     }
 
     /** While one node gets as many checks as the default would send another in two seconds, the other gets none. */
     @Test
     @Tag("long")
-    void checksAreMadeAsOftenAsIsSaidOrNever() throws Exception {
+    void healthChecksUseConfiguredPeriodOrAreDisabled() throws Exception {
         try (RedisServer checked = RedisServer.start();
                 RedisServer unchecked = RedisServer.start()) {
             topology("second.yaml", "redis://127.0.0.1:" + unchecked.port());
@@ -127,7 +127,7 @@ class ClusterFieldsTest {
                             List.of(checked.port()));
                     TestClient first = new TestClient(port(site, 0));
                     TestClient second = new TestClient(port(site, 1))) {
-                assertThat(first.ask("SET k v") + second.ask("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+                assertThat(first.call("SET k v") + second.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
                 await().atMost(PATIENCE).until(() -> checks(checked) >= 25);
                 assertThat(checks(unchecked)).isZero();
                 assertThat(options(site, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
@@ -138,14 +138,14 @@ class ClusterFieldsTest {
 
     private static int checks(RedisServer server) throws IOException {
         try (TestClient direct = new TestClient(server.port())) {
-            Matcher calls = Pattern.compile("cmdstat_ping:calls=([0-9]+)").matcher(direct.ask("INFO commandstats"));
+            Matcher calls = Pattern.compile("cmdstat_ping:calls=([0-9]+)").matcher(direct.call("INFO commandstats"));
             return calls.find() ? Integer.parseInt(calls.group(1)) : 0;
         }
     }
 
     /** Of two clients of one node that hangs, by two clusters, only the one gets its error in reasonable time. */
     @Test
-    void nodesAreWaitedForAsLongAsIsSaid() throws Exception {
+    void nodeTimeoutsAreConfigurable() throws Exception {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = TestServer.ofDocument(
                         folder,
@@ -155,11 +155,11 @@ class ClusterFieldsTest {
                         List.of(redis.port()));
                 TestClient hasty = new TestClient(port(site, 0));
                 TestClient patient = new TestClient(port(site, 1))) {
-            assertThat(hasty.ask("SET k v") + patient.ask("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+            assertThat(hasty.call("SET k v") + patient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
             redis.signal("STOP");
             try {
-                patient.send(TestClient.request(TestClient.words("GET k")));
-                assertThat(hasty.ask("GET k")).startsWith("-");
+                patient.send(TestClient.request(TestClient.splitArguments("GET k")));
+                assertThat(hasty.call("GET k")).startsWith("-");
                 assertThat(site.server().clusters().get(1).listener().clients().all())
                         .singleElement()
                         .satisfies(client ->
@@ -174,7 +174,7 @@ class ClusterFieldsTest {
     }
 
     @Test
-    void nodesThatSpeakTlsAreTrustedByTheCertificatesNamed() throws Exception {
+    void tlsNodesAreVerifiedWithConfiguredCa() throws Exception {
         int port = FreePorts.take();
         String certificate = FILES.resolve("server.crt").toString();
         try (RedisServer redis = RedisServer.start(
@@ -207,7 +207,7 @@ class ClusterFieldsTest {
                     List.of(redis.port()))) {
                 for (int i = 0; i < 2; i++) {
                     try (TestClient talk = new TestClient(port(site, i))) {
-                        assertThat(talk.ask("SET k" + i + " v")).isEqualTo("+OK\r\n");
+                        assertThat(talk.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
                     }
                 }
                 assertRefused(site, 2, "127.0.0.2");
@@ -220,18 +220,18 @@ class ClusterFieldsTest {
     private static void assertRefused(TestServer site, int cluster, String why) throws IOException {
         try (TestClient talk = new TestClient(port(site, cluster))) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(talk.ask("GET k"))
+                    .untilAsserted(() -> assertThat(talk.call("GET k"))
                             .startsWith("-NODEDOWN node \"a\" ")
                             .contains("TLS with it failed", why));
         }
     }
 
     @Test
-    void certificatesOfNodesThatCannotBeReadStartNothing() throws IOException {
+    void unreadableNodeCaFailsStartup() throws IOException {
         Files.writeString(folder.resolve("none.crt"), "nothing");
         assertThatThrownBy(() -> TestServer.ofFields(folder, ", nodes: { tls: { ca: none.crt } }"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("none.crt holds no certificates by which nodes can be trusted");
+                .hasMessageContaining("none.crt: specify a readable PEM file");
     }
 
     private void topology(String file, String address) throws IOException {

@@ -51,7 +51,7 @@ class ClusterTlsTest {
                 announcedIp,
                 "--cluster-announce-hostname",
                 announcedHostname));
-        resources.add(node.connect()).ask("CLUSTER ADDSLOTSRANGE 0 16383");
+        resources.add(node.connect()).call("CLUSTER ADDSLOTSRANGE 0 16383");
         return "cluster://localhost:" + port + "?ca=" + certificate;
     }
 

@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,11 +37,11 @@ class FrontTest {
             try (TestClient talk = site.talk()) {
                 assertThat(talk.isClosed()).isTrue();
             }
-            assertThat(site.count(Refusal.NETWORK)).isEqualTo(1);
+            assertThat(site.count(RejectionReason.NETWORK)).isEqualTo(1);
             try (Socket socket = new Socket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0));
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), site.port()));
-                assertThat(new TestClient(socket).ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
             }
         }
     }
@@ -51,29 +51,29 @@ class FrontTest {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { clients: 2 }");
                 TestClient one = site.talk()) {
             try (TestClient two = site.talk()) {
-                assertThat(one.ask("PING") + two.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
+                assertThat(one.call("PING") + two.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
                 try (TestClient three = site.talk()) {
                     assertThat(text(three)).isEqualTo("-ERR max number of clients reached\r\n");
                     assertThat(three.isClosed()).isTrue();
                 }
-                assertThat(site.count(Refusal.CLIENTS)).isEqualTo(1);
+                assertThat(site.count(RejectionReason.CLIENTS)).isEqualTo(1);
             }
             await().ignoreExceptions().until(() -> {
                 try (TestClient three = site.talk()) {
-                    return three.ask("PING").equals("+PONG\r\n");
+                    return three.call("PING").equals("+PONG\r\n");
                 }
             });
-            assertThat(one.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(one.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
     @Test
-    void aFastClientIsReadLaterAndLosesNothing() throws Exception {
+    void rateLimitedClientIsDelayedWithoutLosingCommands() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { rate: 1000 }");
                 TestClient talk = site.talk()) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int i = 0; i < 500; i++) {
-                all.writeBytes(TestClient.request(TestClient.words("ECHO " + i)));
+                all.writeBytes(TestClient.request(TestClient.splitArguments("ECHO " + i)));
             }
             talk.send(all.toByteArray());
             for (int i = 0; i < 500; i++) {
@@ -86,28 +86,28 @@ class FrontTest {
     void anIdleClientIsClosed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { idle: 200ms }");
                 TestClient idle = site.talk()) {
-            assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
             assertThat(idle.isClosed()).isTrue();
-            assertThat(site.count(Refusal.IDLE)).isEqualTo(1);
+            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(1);
         }
     }
 
     @Test
-    void aRequestThatDoesNotBecomeWholeEnds() throws Exception {
+    void incompleteRequestTimesOut() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { frame: 300ms }");
                 TestClient slow = site.talk();
                 TestClient steady = site.talk()) {
             slow.send(bytes("*2\r\n$3\r\nGET\r\n$10\r\n"));
-            assertThat(steady.ask("PING")).isEqualTo("+PONG\r\n");
-            assertThat(text(slow)).startsWith("-ERR Protocol error: a request must be whole within 300 ms");
+            assertThat(steady.call("PING")).isEqualTo("+PONG\r\n");
+            assertThat(text(slow)).startsWith("-ERR Protocol error: a request must arrive completely within 300 ms");
             assertThat(slow.isClosed()).isTrue();
-            assertThat(site.count(Refusal.REQUEST)).isEqualTo(1);
-            assertThat(steady.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(site.count(RejectionReason.REQUEST)).isEqualTo(1);
+            assertThat(steady.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
     @Test
-    void aByteNowAndThenDoesNotHelp() throws Exception {
+    void tricklingBytesDoesNotAvoidRequestTimeout() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { frame: 300ms }");
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             OutputStream out = socket.getOutputStream();
@@ -118,7 +118,7 @@ class FrontTest {
                 } catch (IOException closed) {
                     return true;
                 }
-                return site.count(Refusal.REQUEST) == 1;
+                return site.count(RejectionReason.REQUEST) == 1;
             });
         }
     }
@@ -133,12 +133,12 @@ class FrontTest {
             assertThat(text(talk)).isEqualTo("+OK\r\n");
             ByteArrayOutputStream many = new ByteArrayOutputStream();
             for (int i = 0; i < 20; i++) {
-                many.writeBytes(TestClient.request(TestClient.words("GET large")));
+                many.writeBytes(TestClient.request(TestClient.splitArguments("GET large")));
             }
             lazy.send(many.toByteArray());
-            await().until(() -> site.count(Refusal.OUTPUT) == 1);
+            await().until(() -> site.count(RejectionReason.OUTPUT) == 1);
             await().until(() -> site.listener().clients().all().size() == 1);
-            assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 

@@ -27,7 +27,7 @@ class HotRouteTest {
 
     private static void read(TestClient client) throws IOException {
         for (int i = 0; i < 300; i++) {
-            assertThat(client.ask("GET " + KEY)).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET " + KEY)).isEqualTo("$-1\r\n");
         }
     }
 
@@ -46,7 +46,7 @@ class HotRouteTest {
     }
 
     @Test
-    void byDefaultNoRouteHasTheNameAndNothingIsCached() throws Exception {
+    void keyNamesAreHiddenAndCacheIsOffByDefault() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "")) {
             JsonNode key = readUntil(site, "remedy", "\"near-cache\"");
             byte[] bytes = KEY.getBytes(StandardCharsets.UTF_8);
@@ -69,7 +69,7 @@ class HotRouteTest {
     }
 
     @Test
-    void aShownKeyHasItsNodeAndIsCached() throws Exception {
+    void hotKeyIsReportedWithNameAndNodeAndIsCached() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", hotKeys: { names: shown }, nearCache: {}")) {
             JsonNode key = readUntil(site, "cached", "true");
             String owner =
@@ -88,11 +88,11 @@ class HotRouteTest {
     }
 
     @Test
-    void noKeyOfABigCommandStandsForTheOthers() throws Exception {
+    void multiKeyCommandIsNotAttributedToOneKey() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "");
                 TestClient client = site.talk()) {
             for (int i = 0; i < 30_000; i += 100) {
-                client.ask(IntStream.range(i, i + 100)
+                client.call(IntStream.range(i, i + 100)
                         .mapToObj(key -> " k" + key)
                         .collect(Collectors.joining("", "EXISTS", "")));
             }

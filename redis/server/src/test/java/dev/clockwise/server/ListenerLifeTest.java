@@ -6,9 +6,9 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -72,7 +72,7 @@ class ListenerLifeTest extends OnTwoServers {
     }
 
     @Test
-    void aRouterThatStartsInAHoldAndMayNotEndItSaysTryAgain(@TempDir Path own) throws Exception {
+    void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path own) throws Exception {
         Path file = Files.writeString(own.resolve("t.yaml"), TopologyDocument.write(overdue(), DocumentFormat.YAML));
         StoreSource readOnly = closedLater(StoreSource.builder(new FileStore(file))
                 .check(revision -> {
@@ -89,9 +89,10 @@ class ListenerLifeTest extends OnTwoServers {
                         FleetOptions.of(NodeOptions.of("late").withReplyTimeout(Duration.ofMillis(200))))));
         TestClient talk = closedLater(new TestClient(late.address().getPort()));
 
-        assertThat(talk.ask("INCR " + moves)).startsWith("-TRYAGAIN");
-        assertThat(talk.ask("FLUSHALL")).startsWith("-TRYAGAIN");
-        Admin admin = closedLater(Admin.start(AdminOptions.loopback(0), Served.by(List.of(late), "1"), false));
+        assertThat(talk.call("INCR " + moves)).startsWith("-TRYAGAIN");
+        assertThat(talk.call("FLUSHALL")).startsWith("-TRYAGAIN");
+        AdminServer admin =
+                closedLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(late), "1"), false));
         HttpResponse<String> ready = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))
@@ -99,13 +100,13 @@ class ListenerLifeTest extends OnTwoServers {
                         HttpResponse.BodyHandlers.ofString());
         assertThat(ready.statusCode()).as("the other keys are served").isEqualTo(200);
         assertThat(ready.body()).contains("degraded", "move-stuck", "past its deadline", "move --cancel");
-        assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
+        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void copiesAreNoOldValues(boolean skipped) throws Exception {
-        second.ask("SET " + moves + " copy");
+    void keysCopiedByAMoveAreNotReportedAsStale(boolean skipped) throws Exception {
+        second.call("SET " + moves + " copy");
         if (skipped) {
             fleet.serve(overdue().then(overdue().next().orElseThrow()));
         } else {
@@ -118,8 +119,8 @@ class ListenerLifeTest extends OnTwoServers {
 
     /** Whoever drains it also closes it: the command did, and ended with a fault. */
     @Test
-    void closesOnceHoweverItIsEnded() throws IOException {
-        client.ask("SET k v");
+    void closeAndDrainAreIdempotent() throws IOException {
+        client.call("SET k v");
         client.send("PING\r\nGET k\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(reply(client)).as("the router has read both").isEqualTo("+PONG\r\n");
         server.listener().drain(Duration.ofSeconds(5));

@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,20 +30,20 @@ class LoginTest {
     void nothingIsServedBeforeALogin() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient talk = site.talk()) {
-            assertThat(talk.ask("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("PING")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("CLIENT LIST")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("SELECT 1")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("MULTI")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("BLPOP k 1")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("SAVE")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("HELLO 3")).startsWith("-NOAUTH HELLO must be called with the client already auth");
-            assertThat(talk.ask("RESET")).isEqualTo("+RESET\r\n");
-            assertThat(talk.ask("AUTH right")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("RESET")).isEqualTo("+RESET\r\n");
-            assertThat(talk.ask("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("QUIT")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
+            assertThat(talk.call("PING")).isEqualTo(REQUIRED);
+            assertThat(talk.call("CLIENT LIST")).isEqualTo(REQUIRED);
+            assertThat(talk.call("SELECT 1")).isEqualTo(REQUIRED);
+            assertThat(talk.call("MULTI")).isEqualTo(REQUIRED);
+            assertThat(talk.call("BLPOP k 1")).isEqualTo(REQUIRED);
+            assertThat(talk.call("SAVE")).isEqualTo(REQUIRED);
+            assertThat(talk.call("HELLO 3")).startsWith("-NOAUTH HELLO must be called with the client already auth");
+            assertThat(talk.call("RESET")).isEqualTo("+RESET\r\n");
+            assertThat(talk.call("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("RESET")).isEqualTo("+RESET\r\n");
+            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
+            assertThat(talk.call("QUIT")).isEqualTo("+OK\r\n");
             assertThat(talk.isClosed()).isTrue();
         }
     }
@@ -52,23 +52,23 @@ class LoginTest {
     void usersLogInByTheirPassword() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient talk = site.talk()) {
-            assertThat(talk.ask("AUTH wrong")).isEqualTo(WRONG);
-            assertThat(talk.ask("AUTH ada wrong")).isEqualTo(WRONG);
-            assertThat(talk.ask("AUTH nobody right")).isEqualTo(WRONG);
-            assertThat(talk.ask("AUTH ada \u00ff")).isEqualTo(WRONG);
-            assertThat(talk.ask("HELLO 3 AUTH ada wrong")).isEqualTo(WRONG);
-            assertThat(talk.ask("AUTH a b c")).isEqualTo("-ERR syntax error\r\n");
-            assertThat(talk.ask("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.ask("HELLO 3 AUTH ada right SETNAME me")).startsWith("%7\r\n$6\r\nserver\r\n");
-            assertThat(talk.ask("CLIENT GETNAME")).isEqualTo("$2\r\nme\r\n");
-            assertThat(talk.ask("AUTH wrong")).isEqualTo(WRONG);
-            assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(site.count(Refusal.PASSWORD)).isEqualTo(6);
+            assertThat(talk.call("AUTH wrong")).isEqualTo(WRONG);
+            assertThat(talk.call("AUTH ada wrong")).isEqualTo(WRONG);
+            assertThat(talk.call("AUTH nobody right")).isEqualTo(WRONG);
+            assertThat(talk.call("AUTH ada \u00ff")).isEqualTo(WRONG);
+            assertThat(talk.call("HELLO 3 AUTH ada wrong")).isEqualTo(WRONG);
+            assertThat(talk.call("AUTH a b c")).isEqualTo("-ERR syntax error\r\n");
+            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
+            assertThat(talk.call("HELLO 3 AUTH ada right SETNAME me")).startsWith("%7\r\n$6\r\nserver\r\n");
+            assertThat(talk.call("CLIENT GETNAME")).isEqualTo("$2\r\nme\r\n");
+            assertThat(talk.call("AUTH wrong")).isEqualTo(WRONG);
+            assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
+            assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(6);
         }
     }
 
     @Test
-    void whatIsSentBehindALoginWaitsForIt() throws Exception {
+    void commandsPipelinedAfterAuthWaitForIt() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient talk = site.talk()) {
             StringBuilder large = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
@@ -84,7 +84,7 @@ class LoginTest {
     }
 
     @Test
-    void strangersSendLittle() throws Exception {
+    void unauthenticatedRequestsAreLimitedInSize() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient large = site.talk();
                 TestClient many = site.talk()) {
@@ -103,10 +103,10 @@ class LoginTest {
                 TestClient wrong = site.talk();
                 TestClient right = site.talk()) {
             for (int i = 0; i < 100; i++) {
-                assertThat(wrong.ask("AUTH old")).isEqualTo(WRONG);
+                assertThat(wrong.call("AUTH old")).isEqualTo(WRONG);
             }
-            assertThat(right.ask("AUTH right")).isEqualTo("+OK\r\n");
-            assertThat(site.count(Refusal.PASSWORD)).isEqualTo(100);
+            assertThat(right.call("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(100);
         }
     }
 
@@ -116,7 +116,7 @@ class LoginTest {
         List<TestClient> guessers = new ArrayList<>();
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient first = site.talk()) {
-            assertThat(first.ask("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(first.call("AUTH right")).isEqualTo("+OK\r\n");
             for (int i = 0; i < 300; i++) {
                 guessers.add(site.talk());
                 for (int guess = 0; guess < 10; guess++) {
@@ -128,7 +128,7 @@ class LoginTest {
                         TestClient talk = new TestClient(socket)) {
                     // A first login waits behind twenty slow hashes, which take long on a busy machine.
                     socket.setSoTimeout(300_000);
-                    assertThat(talk.ask("AUTH " + user + " right")).isEqualTo("+OK\r\n");
+                    assertThat(talk.call("AUTH " + user + " right")).isEqualTo("+OK\r\n");
                 }
             }
         } finally {
@@ -139,27 +139,27 @@ class LoginTest {
     }
 
     @Test
-    void aKnownPasswordIsServedAgain() throws Exception {
+    void previouslyVerifiedPasswordIsAcceptedAgain() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS)) {
             for (int i = 0; i < 200; i++) {
                 try (TestClient talk = site.talk()) {
-                    assertThat(talk.ask("AUTH ada right")).isEqualTo("+OK\r\n");
-                    assertThat(talk.ask("GET k")).isEqualTo("$-1\r\n");
+                    assertThat(talk.call("AUTH ada right")).isEqualTo("+OK\r\n");
+                    assertThat(talk.call("GET k")).isEqualTo("$-1\r\n");
                 }
             }
         }
     }
 
     @Test
-    void withoutUsersADefaultOneIsThereWithoutAPassword() throws Exception {
+    void defaultUserNeedsNoPasswordIfNoUsersAreConfigured() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "");
                 TestClient talk = site.talk()) {
-            assertThat(talk.ask("AUTH any"))
+            assertThat(talk.call("AUTH any"))
                     .isEqualTo("-ERR AUTH <password> called without any password configured for the default user."
                             + " Are you sure your configuration is correct?\r\n");
-            assertThat(talk.ask("AUTH default any")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("AUTH ada any")).isEqualTo(WRONG);
-            assertThat(talk.ask("HELLO 2 AUTH default any")).startsWith("*14\r\n");
+            assertThat(talk.call("AUTH default any")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("AUTH ada any")).isEqualTo(WRONG);
+            assertThat(talk.call("HELLO 2 AUTH default any")).startsWith("*14\r\n");
         }
     }
 
@@ -168,10 +168,10 @@ class LoginTest {
         try (TestServer site = TestServer.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
                 TestClient silent = site.talk();
                 TestClient busy = site.talk()) {
-            assertThat(busy.ask("GET k")).isEqualTo(REQUIRED);
+            assertThat(busy.call("GET k")).isEqualTo(REQUIRED);
             assertThat(silent.isClosed()).isTrue();
             assertThat(busy.isClosed()).isTrue();
-            assertThat(site.count(Refusal.HANDSHAKE)).isEqualTo(2);
+            assertThat(site.count(RejectionReason.HANDSHAKE)).isEqualTo(2);
         }
     }
 

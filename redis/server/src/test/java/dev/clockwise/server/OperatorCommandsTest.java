@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.server.document.ServerDocument;
@@ -65,7 +65,7 @@ class OperatorCommandsTest {
     void replicatedNodesServeAllCommands() throws Exception {
         List<Integer> ports = startServers();
         try (TestServer fleet = TestServer.of(folder, ports)) {
-            fleet.serve(EmptyServers.replicated(
+            fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(2))));
         }
         assertCommands("topology.yaml", ports);
@@ -105,22 +105,22 @@ class OperatorCommandsTest {
     void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
         TestClient client = manage(manage(TestServer.ofFields(folder, "")).talk());
         for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
-            assertThat(client.ask(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
+            assertThat(client.call(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
         }
-        assertThat(client.ask("SLOWLOG HELP")).startsWith("*");
+        assertThat(client.call("SLOWLOG HELP")).startsWith("*");
     }
 
     @Test
     void slowlogRightFollowsTheLastSuccessfulLogin() throws Exception {
         TestClient client = manage(manage(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
                 .talk());
-        assertThat(client.ask("ACL WHOAMI")).startsWith("-NOAUTH");
-        client.ask("HELLO 3 AUTH ops right");
+        assertThat(client.call("ACL WHOAMI")).startsWith("-NOAUTH");
+        client.call("HELLO 3 AUTH ops right");
         assertThat(value(client, "ACL WHOAMI")).hasToString("ops");
-        assertThat(client.ask("SLOWLOG LEN")).startsWith(":");
+        assertThat(client.call("SLOWLOG LEN")).startsWith(":");
 
-        client.ask("RESET");
-        assertThat(client.ask("SLOWLOG LEN")).startsWith("-NOAUTH");
+        client.call("RESET");
+        assertThat(client.call("SLOWLOG LEN")).startsWith("-NOAUTH");
         client.send("AUTH ops right\r\nAUTH right\r\nAUTH ops wrong\r\nSLOWLOG LEN\r\n".getBytes(UTF_8));
         for (String reply : List.of(OK, OK, "-WRONGPASS", "-NOPERM")) {
             assertThat(client.read()).asString(UTF_8).startsWith(reply);
@@ -141,8 +141,8 @@ class OperatorCommandsTest {
         TestServer.of(folder, List.of(manage(RedisServer.start()).port(), FreePorts.take()))
                 .close();
         TestClient client = connect("topology.yaml");
-        assertThat(client.ask("SLOWLOG GET")).startsWith("-NODEDOWN node \"b\"");
-        assertThat(client.ask("SLOWLOG RESET")).contains("1 of 2 nodes");
+        assertThat(client.call("SLOWLOG GET")).startsWith("-NODEDOWN node \"b\"");
+        assertThat(client.call("SLOWLOG RESET")).contains("1 of 2 nodes");
         assertThat(value(client, "CONFIG GET databases cluster-enabled"))
                 .hasToString("[databases, 1, cluster-enabled, no]");
     }
@@ -152,18 +152,18 @@ class OperatorCommandsTest {
         RedisServer first = manage(RedisServer.start(OtherServers.redis8()));
         RedisServer second = manage(RedisServer.start(OtherServers.redis8()));
         RedisServer valkey = manage(RedisServer.start(OtherServers.valkey()));
-        assertThat(manage(first.connect()).ask("ACL SETUSER default -module")).isEqualTo(OK);
+        assertThat(manage(first.connect()).call("ACL SETUSER default -module")).isEqualTo(OK);
         try (TestServer fleet = TestServer.of(folder, List.of(first.port(), second.port()));
                 TestClient client = fleet.talk();
                 TestClient direct = second.connect()) {
             for (String hello : List.of("HELLO 2", "HELLO 3")) {
-                client.ask(hello);
-                direct.ask(hello);
-                assertThat(client.ask("MODULE LIST")).contains("vectorset").isEqualTo(direct.ask("MODULE LIST"));
+                client.call(hello);
+                direct.call(hello);
+                assertThat(client.call("MODULE LIST")).contains("vectorset").isEqualTo(direct.call("MODULE LIST"));
             }
             fleet.change(
                     fleet.topology().with(TestServer.node('b', valkey.port())).withEpoch(2));
-            await().untilAsserted(() -> assertThat(client.ask("MODULE LIST")).isEqualTo("*0\r\n"));
+            await().untilAsserted(() -> assertThat(client.call("MODULE LIST")).isEqualTo("*0\r\n"));
         }
     }
 
@@ -181,22 +181,22 @@ class OperatorCommandsTest {
     }
 
     private TestClient connect(String topology) throws IOException {
-        Server server = manage(Server.start(document(topology, ", slowlogUsers: [default]")));
+        RouterServer server = manage(RouterServer.start(document(topology, ", slowlogUsers: [default]")));
         return manage(
                 new TestClient(server.clusters().get(0).listener().address().getPort()));
     }
 
     private void assertCommands(String topology, List<Integer> ports) throws IOException {
         TestClient client = connect(topology);
-        await().untilAsserted(() -> assertThat(client.ask("DBSIZE")).startsWith(":"));
+        await().untilAsserted(() -> assertThat(client.call("DBSIZE")).startsWith(":"));
         for (int protocol : List.of(2, 3)) {
-            client.ask("HELLO " + protocol);
-            assertThat(client.ask("ROLE")).isEqualTo("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n");
-            assertThat(client.ask("ACL WHOAMI")).isEqualTo("$7\r\ndefault\r\n");
-            assertThat(client.ask("MODULE LIST")).startsWith("*");
+            client.call("HELLO " + protocol);
+            assertThat(client.call("ROLE")).isEqualTo("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n");
+            assertThat(client.call("ACL WHOAMI")).isEqualTo("$7\r\ndefault\r\n");
+            assertThat(client.call("MODULE LIST")).startsWith("*");
             String head = protocol == 2 ? "*2" : "%1";
             for (String pattern : List.of("databases", "DATABASES", "datab*")) {
-                assertThat(client.ask("CONFIG GET " + pattern))
+                assertThat(client.call("CONFIG GET " + pattern))
                         .isEqualToIgnoringCase(head + "\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
             }
             for (String pattern : List.of("cluster-enabled", "cluster-enable?")) {
@@ -211,11 +211,11 @@ class OperatorCommandsTest {
         long total = 0;
         for (int port : ports) {
             TestClient node = manage(new TestClient(port));
-            assertThat(node.ask("CONFIG SET slowlog-log-slower-than 0")).isEqualTo(OK);
+            assertThat(node.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo(OK);
             for (int i = 0; i < 8; i++) {
-                node.ask("ECHO at-" + port);
+                node.call("ECHO at-" + port);
             }
-            node.ask("CONFIG SET slowlog-log-slower-than -1");
+            node.call("CONFIG SET slowlog-log-slower-than -1");
             total += ((Value.Number) value(node, "SLOWLOG LEN")).number();
         }
         assertThat(value(client, "SLOWLOG LEN")).hasToString("" + total);
@@ -229,12 +229,12 @@ class OperatorCommandsTest {
         assertThat(items(value(client, "SLOWLOG GET"))).isEqualTo(all.subList(0, 10));
         assertThat(items(value(client, "SLOWLOG GET 3"))).isEqualTo(all.subList(0, 3));
         assertThat(items(value(client, "SLOWLOG GET " + Long.MAX_VALUE))).isEqualTo(all);
-        assertThat(client.ask("SLOWLOG GET 0")).isEqualTo("*0\r\n");
+        assertThat(client.call("SLOWLOG GET 0")).isEqualTo("*0\r\n");
         for (String count : List.of("x", "1 2", "9".repeat(30))) {
-            assertThat(client.ask("SLOWLOG GET " + count)).startsWith("-ERR ");
+            assertThat(client.call("SLOWLOG GET " + count)).startsWith("-ERR ");
         }
-        assertThat(client.ask("SLOWLOG RESET")).isEqualTo(OK);
-        assertThat(client.ask("SLOWLOG LEN")).isEqualTo(":0\r\n");
+        assertThat(client.call("SLOWLOG RESET")).isEqualTo(OK);
+        assertThat(client.call("SLOWLOG LEN")).isEqualTo(":0\r\n");
     }
 
     @Test
@@ -243,10 +243,10 @@ class OperatorCommandsTest {
         TestServer.of(folder, ports).close();
         for (int port : ports) {
             TestClient node = manage(new TestClient(port));
-            node.ask("CONFIG SET slowlog-log-slower-than 0");
+            node.call("CONFIG SET slowlog-log-slower-than 0");
             Value second = newestTimestamp(node);
             await().until(() -> !newestTimestamp(node).equals(second));
-            node.ask("CONFIG SET slowlog-log-slower-than -1");
+            node.call("CONFIG SET slowlog-log-slower-than -1");
         }
         assertThat(items(value(connect("topology.yaml"), "SLOWLOG GET 2")))
                 .extracting(entry -> items(entry).get(5).toString())
@@ -258,13 +258,13 @@ class OperatorCommandsTest {
     }
 
     private static void assertRefusedInTransaction(TestClient client) throws IOException {
-        client.ask("MULTI");
-        assertThat(client.ask("SLOWLOG GET")).startsWith("-");
-        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+        client.call("MULTI");
+        assertThat(client.call("SLOWLOG GET")).startsWith("-");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
     }
 
     private static Value value(TestClient client, String command) throws IOException {
-        return ValueParser.parse(Unpooled.wrappedBuffer(client.ask(TestClient.words(command))));
+        return ValueParser.parse(Unpooled.wrappedBuffer(client.call(TestClient.splitArguments(command))));
     }
 
     private static List<Value> items(Value array) {

@@ -28,7 +28,7 @@ class SilentClientsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void areAskedWithinFiveMinutes() throws Exception {
+    void idleClientsGetTcpKeepaliveWithinFiveMinutes() throws Exception {
         Assumptions.assumeTrue(Epoll.isAvailable());
         try (TestServer site = TestServer.ofFields(folder, "");
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), site.port())) {

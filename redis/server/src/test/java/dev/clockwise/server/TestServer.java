@@ -7,11 +7,11 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.front.RejectionReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -36,8 +36,8 @@ public final class TestServer extends TestFleet {
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:" + "BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     private final RedisListener listener;
-    private @Nullable Server server;
-    private @Nullable Admin admin;
+    private @Nullable RouterServer server;
+    private @Nullable AdminServer admin;
     private @Nullable HttpClient http;
 
     private TestServer(Path folder, Topology first, Duration replyTimeout, UnaryOperator<FleetOptions> options)
@@ -49,14 +49,14 @@ public final class TestServer extends TestFleet {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 2,
                                 options.apply(options(replyTimeout)))
-                        .withStandInLife(STAND_IN_LIFE));
+                        .withRerouteTtl(STAND_IN_LIFE));
         closeLater(listener::close);
         attach(listener.router(), listener.address().getPort());
     }
 
     private TestServer(Path folder, String document, List<Integer> ports) throws IOException {
         super(folder, Topology.of(RingRule.NATIVE, nodes(ports)));
-        server = Server.start(ServerDocument.parse(document, folder.resolve("server.yaml")));
+        server = RouterServer.start(ServerDocument.parse(document, folder.resolve("server.yaml")));
         listener = server.clusters().get(0).listener();
         closeLater(server::close);
         attach(listener.router(), listener.address().getPort());
@@ -99,7 +99,7 @@ public final class TestServer extends TestFleet {
         return new TestServer(folder, document, ports);
     }
 
-    Server server() {
+    RouterServer server() {
         return requireNonNull(server, "only a fleet that started from a document has a server");
     }
 
@@ -108,15 +108,15 @@ public final class TestServer extends TestFleet {
         return listener;
     }
 
-    long count(Refusal refusal) {
-        return listener.refusals().count(refusal);
+    long count(RejectionReason refusal) {
+        return listener.rejections().count(refusal);
     }
 
     /** The admin starts at its first use. */
-    public Admin admin() {
+    public AdminServer admin() {
         if (admin == null) {
             try {
-                admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "9.8.7"), false);
+                admin = AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "9.8.7"), false);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -10,8 +10,8 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.server.front.ClientLimits;
-import dev.clockwise.server.front.FrontOptions;
-import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.front.ClientOptions;
+import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.TestClient;
@@ -66,15 +66,15 @@ class TlsTest {
     }
 
     @Test
-    void servesByTlsOfBothVersions() throws Exception {
+    void supportsTls12And13() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
                 try (TestClient talk = new TestClient(connect(site.port(), "server.crt", protocol))) {
-                    assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
+                    assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
                     byte[] large = new byte[3 << 20];
-                    assertThat(talk.ask(bytes("SET"), bytes("large"), large)).isEqualTo(bytes("+OK\r\n"));
-                    assertThat(talk.ask("GET large")).hasSize(large.length + 12);
-                    assertThat(talk.ask("QUIT")).isEqualTo("+OK\r\n");
+                    assertThat(talk.call(bytes("SET"), bytes("large"), large)).isEqualTo(bytes("+OK\r\n"));
+                    assertThat(talk.call("GET large")).hasSize(large.length + 12);
+                    assertThat(talk.call("QUIT")).isEqualTo("+OK\r\n");
                     assertThat(talk.isClosed()).isTrue();
                 }
             }
@@ -82,17 +82,17 @@ class TlsTest {
     }
 
     @Test
-    void allCommandsRunOfAClientThatClosesWithoutReading() throws Exception {
+    void allCommandsRunIfClientClosesWithoutReading() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             try (SSLSocket socket = connect(site.port(), "server.crt")) {
                 // The reply proves that the router has finished the handshake. A reset before that ends it, as at
                 // Redis.
-                assertThat(new TestClient(socket).ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
                 socket.setSoLinger(true, 0);
                 socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
             }
             try (TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-                OnTwoServers.eventually(() -> assertThat(talk.ask("GET n")).contains("1000"));
+                OnTwoServers.eventually(() -> assertThat(talk.call("GET n")).contains("1000"));
             }
             OnTwoServers.eventually(
                     () -> assertThat(site.listener().clients().all()).isEmpty());
@@ -108,46 +108,46 @@ class TlsTest {
         try (TestServer site = TestServer.ofFields(
                         folder, TLS + ", users: [ { name: ada, password: \"" + TestServer.RIGHT + "\" } ]");
                 TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-            assertThat(talk.ask("GET k")).startsWith("-NOAUTH");
-            assertThat(talk.ask("AUTH ada right")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("GET k")).isEqualTo("$-1\r\n");
+            assertThat(talk.call("GET k")).startsWith("-NOAUTH");
+            assertThat(talk.call("AUTH ada right")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("GET k")).isEqualTo("$-1\r\n");
         }
     }
 
     @Test
-    void whoeverSpeaksPlainlyIsClosed() throws Exception {
+    void plaintextClientIsDisconnected() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS);
                 Socket plain = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             plain.getOutputStream().write(TestClient.request(bytes("PING")));
             while (plain.getInputStream().read() >= 0) {
                 // An alert may come first.
             }
-            await().until(() -> site.count(Refusal.HANDSHAKE) == 1);
+            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
             try (TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-                assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
     }
 
     @Test
-    void whoeverBeginsNoHandshakeIsClosed() throws Exception {
+    void clientWithoutHandshakeIsDisconnected() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS + ", limits: { handshake: 200ms }");
                 Socket silent = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             while (silent.getInputStream().read() >= 0) {
                 // An alert may come first.
             }
-            await().until(() -> site.count(Refusal.HANDSHAKE) == 1);
+            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
         }
     }
 
     @Test
-    void filesThatAreNoPairAreRefusedAtTheStart() {
+    void mismatchedCertificateAndKeyFailStartup() {
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,
                         ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("other.key")
                                 + " }"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("the key is not that of the certificate");
+                .hasMessageContaining("the private key does not match the certificate");
         assertThatThrownBy(() -> TestServer.ofFields(folder, ", tls: { certificate: none.crt, key: none.key }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.crt cannot be read");
@@ -156,11 +156,11 @@ class TlsTest {
                         ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("server.crt")
                                 + " }"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no unencrypted key in PKCS #8");
+                .hasMessageContaining("no unencrypted PKCS #8 key");
     }
 
     @Test
-    void aPairOfEd25519Serves() throws Exception {
+    void supportsEd25519Certificates() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
             connect(site.port(), "ed25519.crt").close();
         }
@@ -170,12 +170,12 @@ class TlsTest {
     void anotherCertificateIsNotTrustedByItsClients() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             assertThatThrownBy(() -> connect(site.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
-            await().until(() -> site.count(Refusal.HANDSHAKE) == 1);
+            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
         }
     }
 
     @Test
-    void aNewPairIsTakenOnceItIsWhole() throws Exception {
+    void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
         Path certificate = folder.resolve("tls.crt");
         Path key = folder.resolve("tls.key");
         Files.copy(FILES.resolve("server.crt"), certificate);
@@ -192,7 +192,7 @@ class TlsTest {
                                 1,
                                 FleetOptions.of(NodeOptions.of("test")),
                                 FailurePolicy.STAND_IN_LIFE,
-                                new FrontOptions(
+                                new ClientOptions(
                                         ClientLimits.DEFAULT,
                                         List.of(),
                                         List.of(),

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -42,12 +42,12 @@ class VersionsTest {
             Revision moved =
                     Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', two.port())));
             serve(fleet, moved);
-            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
-            assertThat(direct.ask("INCR k")).isEqualTo(":2\r\n");
+            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
+            assertThat(direct.call("INCR k")).isEqualTo(":2\r\n");
             serve(fleet, moved.withVersion(30));
             await().untilAsserted(() -> {
-                client.ask("BLPOP none 0.01");
-                assertThat(direct.ask("CLIENT LIST").lines())
+                client.call("BLPOP none 0.01");
+                assertThat(direct.call("CLIENT LIST").lines())
                         .filteredOn(line -> line.contains(" name=test/"))
                         .anyMatch(line -> line.contains(",serves:"))
                         .allMatch(line -> line.contains(",version:30"));
@@ -74,7 +74,7 @@ class VersionsTest {
             await().until(() -> !fleet.json("/topology").get("storeAway").isNull());
             assertThat(fleet.get("/metrics").body())
                     .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
-            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             fleet.replace(refused);
             await().until(() -> fleet.json("/topology").get("storeAway").isNull());
             assertThat(fleet.json("/topology").get("refused").asString()).contains("must be redis://");
@@ -82,14 +82,14 @@ class VersionsTest {
     }
 
     @Test
-    void aRouterWithoutNameplatesIsListedWithItsVersion() throws Exception {
+    void routerWithoutPresenceRecordIsListedWithItsVersion() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1)) {
             Revision served = Revision.of(30, fleet.topology());
             serve(fleet, served);
             await().untilAsserted(() -> assertThat(
-                            Routers.ask(served, options -> options).seen())
-                    .extracting(Routers.Seen::state)
-                    .containsExactly(Routers.State.CURRENT));
+                            ConnectedRouters.query(served, options -> options).entries())
+                    .extracting(ConnectedRouters.RouterEntry::state)
+                    .containsExactly(ConnectedRouters.State.CURRENT));
         }
     }
 }

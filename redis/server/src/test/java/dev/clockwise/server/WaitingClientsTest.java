@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
@@ -39,22 +39,22 @@ class WaitingClientsTest {
 
     private static void awaitBlocked(TestClient direct, int clients) {
         await().ignoreExceptions()
-                .until(() -> direct.ask("INFO clients").contains("blocked_clients:" + clients + "\r\n"));
+                .until(() -> direct.call("INFO clients").contains("blocked_clients:" + clients + "\r\n"));
     }
 
     @Test
-    void whoWaitsIsNotIdle() throws Exception {
+    void blockedClientIsNotIdle() throws Exception {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
                 TestClient waiting = site.talk();
                 TestClient idle = site.talk()) {
-            waiting.send(TestClient.request(TestClient.words("BLPOP list 0")));
+            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
             awaitBlocked(direct, 1);
-            assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
             assertThat(idle.isClosed()).isTrue();
-            assertThat(site.count(Refusal.IDLE)).isEqualTo(1);
-            assertThat(direct.ask("RPUSH list v")).isEqualTo(":1\r\n");
+            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(1);
+            assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
             assertThat(text(waiting)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
         }
     }
@@ -66,47 +66,47 @@ class WaitingClientsTest {
         "PSUBSCRIBE, PUNSUBSCRIBE, PUBLISH",
         "SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH"
     })
-    void whoListensIsNotIdle(String begin, String end, String publish) throws Exception {
+    void subscribedClientIsNotIdle(String begin, String end, String publish) throws Exception {
         assumeTrue(!begin.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
                 TestClient listening = site.talk()) {
-            assertThat(listening.ask(begin + " news")).contains("news");
+            assertThat(listening.call(begin + " news")).contains("news");
             try (TestClient idle = site.talk()) {
-                assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
                 assertThat(idle.isClosed()).isTrue();
             }
             try (TestClient later = site.talk()) {
                 assertThat(later.isClosed()).isTrue();
             }
-            assertThat(site.count(Refusal.IDLE)).isEqualTo(2);
-            assertThat(direct.ask(publish + " news hello")).isEqualTo(":1\r\n");
+            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(2);
+            assertThat(direct.call(publish + " news hello")).isEqualTo(":1\r\n");
             assertThat(text(listening)).contains("hello");
-            assertThat(listening.ask(end + " news")).contains("news");
+            assertThat(listening.call(end + " news")).contains("news");
             assertThat(listening.isClosed())
                     .as("it listens to nothing any more")
                     .isTrue();
-            assertThat(site.count(Refusal.IDLE)).isEqualTo(3);
+            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(3);
         }
     }
 
     @Test
-    void aDrainWaitsForRepliesAndNoLonger() throws Exception {
+    void drainWaitsOnlyForPendingReplies() throws Exception {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, "");
                 TestClient direct = new TestClient(redis.port());
                 TestClient served = site.talk();
                 TestClient waiting = site.talk();
                 TestClient idle = site.talk()) {
-            assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
-            served.send(TestClient.request(TestClient.words("BLPOP list 0")));
-            waiting.send(TestClient.request(TestClient.words("BLPOP none 0")));
+            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
+            served.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
+            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
             awaitBlocked(direct, 2);
             CompletableFuture<Void> drained =
                     CompletableFuture.runAsync(() -> site.server().drain(Duration.ofSeconds(2)));
             assertThat(idle.isClosed()).isTrue();
-            assertThat(direct.ask("RPUSH list v")).isEqualTo(":1\r\n");
+            assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
             assertThat(text(served)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
             assertThat(served.isClosed()).isTrue();
             drained.get();

@@ -1,17 +1,17 @@
 package dev.clockwise.wire;
 
 /**
- * What the other side said is not of the protocol, or over a limit. The connection cannot go on, for nobody knows where
- * the next frame begins. It has no stack trace: its cause is what was received.
+ * Thrown when a peer violates the protocol or exceeds a limit. The connection must be closed, because the start of the
+ * next frame is unknown. There is no stack trace, since the cause is the received data.
  *
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class ProtocolException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** A breach of the protocol. */
+    /** Creates an exception that describes the violation. */
     public ProtocolException(String message) {
         super(message, null, false, false);
     }

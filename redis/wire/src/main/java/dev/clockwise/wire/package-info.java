@@ -1,7 +1,7 @@
 /**
- * What Redis and its clients say to each other, in Netty's buffers. {@code resp} finds and writes frames.
- * {@code command} knows each command and its keys. {@code Limits} bounds the memory that a peer can ask for. After a
- * {@code ProtocolException}, close the connection. Nothing here blocks, starts a thread or reads a clock.
+ * The Redis wire protocol on Netty buffers. The {@code resp} package reads and writes frames, and {@code command}
+ * describes each command and its keys. {@code Limits} bounds the memory that a peer can consume. A connection must be
+ * closed after a {@code ProtocolException}. Nothing in this module blocks, starts a thread or reads a clock.
  */
 @NullMarked
 package dev.clockwise.wire;

@@ -30,7 +30,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void noOneReadsAClockOrStartsAThread() {
+    void moduleUsesNoClocksOrThreads() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("java.time..", "java.util.concurrent.."))

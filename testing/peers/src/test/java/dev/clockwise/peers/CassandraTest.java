@@ -38,7 +38,7 @@ class CassandraTest {
     private static final int MOST_COPIES = 3;
 
     @Test
-    void murmur3() {
+    void matchesMurmur3Partitioner() {
         Property.check("cassandra-murmur3", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             compare(draw, "cassandra-murmur3", new Murmur3TokenFactory(), () -> BigInteger.valueOf(random.nextLong()));
@@ -46,7 +46,7 @@ class CassandraTest {
     }
 
     @Test
-    void random() {
+    void matchesRandomPartitioner() {
         Property.check("cassandra-random", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             compare(

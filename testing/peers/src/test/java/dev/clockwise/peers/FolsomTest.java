@@ -19,7 +19,7 @@ class FolsomTest {
     private static final int KEYS = 1000;
 
     @Test
-    void continuum() {
+    void ownersMatchFolsomContinuum() {
         Property.check("folsom", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             List<Server> servers = draw.servers();

@@ -17,7 +17,7 @@ class GuavaTest {
     private static final int KEYS = 1000;
 
     @Test
-    void bucketsOfKeys() {
+    void bucketsMatchGuava() {
         Property.check("guava", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             boolean farm = draw.onceIn(2);

@@ -96,7 +96,7 @@ class HaproxyTest {
     }
 
     @Test
-    void everyMethodAndFunction() {
+    void ownersMatchHaproxyForEveryMethodAndFunction() {
         Property.check("haproxy", RUNS, random -> {
             Draw draw = new Draw(random);
             List<Listen> listens = new ArrayList<>();

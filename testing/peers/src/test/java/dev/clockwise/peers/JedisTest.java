@@ -41,7 +41,7 @@ class JedisTest {
     }
 
     @Test
-    void everyHashing() {
+    void ownersMatchShardedJedisForEveryHash() {
         Property.check("jedis3", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             boolean md5 = draw.onceIn(2);

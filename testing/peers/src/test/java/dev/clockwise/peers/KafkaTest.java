@@ -16,7 +16,7 @@ class KafkaTest {
     private static final int KEYS = 1000;
 
     @Test
-    void partitionsOfKeys() {
+    void partitionsMatchKafka() {
         Property.check("kafka", TOPICS, random -> {
             Draw draw = new Draw(random);
             List<Server> partitions = draw.numbered(draw.of(draw.count(), draw.from(1, 2000)));

@@ -78,7 +78,7 @@ class LibmemcachedTest {
     }
 
     @Test
-    void modula() {
+    void modulaMatchesLibrary() {
         Property.check("libmemcached-modula", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.chooseHash();
@@ -92,7 +92,7 @@ class LibmemcachedTest {
     }
 
     @Test
-    void ketama() {
+    void ketamaMatchesLibrary() {
         Property.check("libmemcached-ketama", TOPOLOGIES, random -> {
             Case made = new Case(random);
             if (made.draw.onceIn(2)) {
@@ -112,7 +112,7 @@ class LibmemcachedTest {
     }
 
     @Test
-    void ketamaWeighted() {
+    void weightedKetamaMatchesLibrary() {
         Property.check("libmemcached-ketama-weighted", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.set("KETAMA_WEIGHTED", "1");
@@ -123,7 +123,7 @@ class LibmemcachedTest {
     }
 
     @Test
-    void ketamaSpy() {
+    void spyKetamaMatchesLibrary() {
         Property.check("libmemcached-ketama-spy", TOPOLOGIES, random -> {
             Case made = new Case(random);
             if (made.draw.onceIn(2)) {
@@ -138,7 +138,7 @@ class LibmemcachedTest {
     }
 
     @Test
-    void virtualBucket() {
+    void virtualBucketsMatchLibrary() {
         Property.check("libmemcached-virtual-bucket", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.chooseHash();

@@ -62,7 +62,7 @@ class NginxTest {
     }
 
     @Test
-    void consistentAndPlain() {
+    void ownersMatchNginxWithAndWithoutConsistent() {
         Property.check("nginx", RUNS, random -> {
             Draw draw = new Draw(random);
             List<Upstream> upstreams = new ArrayList<>();

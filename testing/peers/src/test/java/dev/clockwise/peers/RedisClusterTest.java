@@ -32,7 +32,7 @@ class RedisClusterTest {
     private static final int KEYS = 1000;
 
     @Test
-    void slotsOfMasters() throws Exception {
+    void slotOwnersMatchRealCluster() throws Exception {
         List<RedisServer> running = new ArrayList<>();
         try {
             for (int i = 0; i < SERVERS; i++) {

@@ -32,7 +32,7 @@ class SpymemcachedTest {
     }
 
     @Test
-    void ketama() {
+    void matchesKetamaLocator() {
         Property.check("spymemcached-ketama", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             DefaultHashAlgorithm hash = draw.of(DefaultHashAlgorithm.values());
@@ -63,7 +63,7 @@ class SpymemcachedTest {
     }
 
     @Test
-    void arrayMod() {
+    void matchesArrayModLocator() {
         Property.check("spymemcached-array-mod", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
             DefaultHashAlgorithm hash = draw.of(DefaultHashAlgorithm.values());

@@ -87,7 +87,7 @@ class TwemproxyTest {
     }
 
     @Test
-    void everyDistributionAndHash() {
+    void ownersMatchTwemproxyForEveryDistributionAndHash() {
         Property.check("twemproxy", RUNS, random -> {
             Draw draw = new Draw(random);
             List<Pool> pools = new ArrayList<>();

@@ -105,7 +105,7 @@ class XmemcachedTest {
     }
 
     @Test
-    void ketama() {
+    void matchesKetamaLocator() {
         Property.check("xmemcached-ketama", TOPOLOGIES, random -> {
             Case made = new Case(random);
             String compatibility = made.draw.of("none", "none", "cwNginxUpstreamConsistent", "gwhalin");
@@ -123,7 +123,7 @@ class XmemcachedTest {
     }
 
     @Test
-    void libmemcached() {
+    void matchesLibmemcachedLocator() {
         Property.check("xmemcached-libmemcached", TOPOLOGIES, random -> {
             Case made = new Case(random);
             HashAlgorithm hash = made.draw.of(WIDE);
@@ -136,7 +136,7 @@ class XmemcachedTest {
     }
 
     @Test
-    void array() {
+    void matchesArrayLocator() {
         Property.check("xmemcached-array", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.addServers(Resolution.NAMED, 10);
@@ -145,7 +145,7 @@ class XmemcachedTest {
     }
 
     @Test
-    void phpMemcache() {
+    void matchesPhpMemcacheLocator() {
         Property.check("xmemcached-php-memcache", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.addServers(Resolution.NAMED, 10);
@@ -155,7 +155,7 @@ class XmemcachedTest {
 
     @Test
     @Tag("long")
-    void election() {
+    void matchesElectionLocator() {
         Property.check("xmemcached-election", TOPOLOGIES, random -> {
             Case made = new Case(random);
             made.addServers(made.draw.of(Resolution.values()), 5);

@@ -25,25 +25,25 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A headless Chromium with one tab, driven by its DevTools protocol. For one thread. */
+/** A headless Chromium browser with one tab, controlled through the DevTools protocol. Not thread-safe. */
 public final class Chromium implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final int PATIENCE_SECONDS = 90;
+    private static final int TIMEOUT_SECONDS = 90;
     private static final Pattern NAVIGATED =
             Pattern.compile("target navigated|context was destroyed|Cannot find .*context");
-    private static final Map<String, Integer> KEYS = Map.of(
+    private static final Map<String, Integer> KEY_CODES = Map.of(
             "Tab", 9, "Enter", 13, "Escape", 27, " ", 32, "End", 35, "Home", 36, "ArrowLeft", 37, "ArrowRight", 39);
 
-    private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<JsonNode>> pendingReplies = new ConcurrentHashMap<>();
     private final Queue<JsonNode> events = new ConcurrentLinkedQueue<>();
     private final Process process;
     private final WebSocket socket;
-    private @Nullable String tab;
-    private int calls;
+    private @Nullable String sessionId;
+    private int lastRequestId;
 
-    /** Starts the peer {@code chromium} with its profile in an empty folder, and a window of 1440 × 900. */
-    public Chromium(Path folder) throws IOException {
+    /** Starts {@code chromium} with a 1440 × 900 window and its profile in the given empty directory. */
+    public Chromium(Path directory) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Peer.named("chromium").require().toString(),
                 "--headless",
@@ -55,21 +55,24 @@ public final class Chromium implements AutoCloseable {
                 "--disable-component-update",
                 "--disable-sync",
                 "--remote-debugging-port=0",
-                "--user-data-dir=" + folder,
+                "--user-data-dir=" + directory,
                 "about:blank"));
         if ("root".equals(System.getProperty("user.name"))) {
-            command.add("--no-sandbox"); // it does not start as root otherwise
+            command.add("--no-sandbox"); // required to run as root
         }
-        Path log = folder.resolve("chromium.log");
+        Path log = directory.resolve("chromium.log");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        if (folder.toString().length() < 60) {
-            builder.environment().put("TMPDIR", folder.toString()); // for its socket, whose path must be short
+        if (directory.toString().length() < 60) {
+            builder.environment()
+                    .put(
+                            "TMPDIR",
+                            directory.toString()); // Chromium puts a Unix socket there, so the path must be short
         }
         process = builder.start();
         try {
-            Path port = folder.resolve("DevToolsActivePort");
-            until("Chromium listens", () -> port.toFile().length() > 0 || !process.isAlive());
+            Path port = directory.resolve("DevToolsActivePort");
+            until("Chromium is listening", () -> port.toFile().length() > 0 || !process.isAlive());
             socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
                     .buildAsync(
@@ -77,7 +80,7 @@ public final class Chromium implements AutoCloseable {
                     .join();
             openTab();
         } catch (IOException | RuntimeException | AssertionError e) {
-            end(process);
+            killTree(process);
             throw new IOException("Chromium did not start: " + Files.readString(log), e);
         }
     }
@@ -85,7 +88,7 @@ public final class Chromium implements AutoCloseable {
     /** Replaces the tab with an empty one that has the default settings, no cached files and no events. */
     public void reset() {
         JsonNode target = call("Target.getTargetInfo", Map.of()).at("/targetInfo/targetId");
-        tab = null;
+        sessionId = null;
         call("Target.closeTarget", Map.of("targetId", target));
         openTab();
         call("Network.clearBrowserCache", Map.of());
@@ -95,7 +98,7 @@ public final class Chromium implements AutoCloseable {
     private void openTab() {
         JsonNode target =
                 call("Target.createTarget", Map.of("url", "about:blank")).get("targetId");
-        tab = call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
+        sessionId = call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
                 .get("sessionId")
                 .asString();
         Stream.of("Page", "Runtime", "Log", "Network").forEach(domain -> call(domain + ".enable", Map.of()));
@@ -103,11 +106,11 @@ public final class Chromium implements AutoCloseable {
         resize(1440, 900);
     }
 
-    /** The page was replaced before it answered. */
-    private static final class Navigated extends AssertionError {
+    /** Thrown if the page navigates away before a request completes. */
+    private static final class NavigatedAwayError extends AssertionError {
         private static final long serialVersionUID = 1L;
 
-        Navigated(String message) {
+        NavigatedAwayError(String message) {
             super(message);
         }
     }
@@ -116,34 +119,34 @@ public final class Chromium implements AutoCloseable {
         private final StringBuilder text = new StringBuilder();
 
         @Override
-        public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
+        public @Nullable CompletionStage<?> onText(WebSocket webSocket, CharSequence part, boolean last) {
             text.append(part);
             if (last) {
                 JsonNode message = JSON.readTree(text.toString());
                 text.setLength(0);
-                CompletableFuture<JsonNode> answer =
-                        answers.remove(message.path("id").asInt(0));
-                if (answer == null) {
+                CompletableFuture<JsonNode> future =
+                        pendingReplies.remove(message.path("id").asInt(0));
+                if (future == null) {
                     events.add(message);
                 } else {
-                    answer.complete(message);
+                    future.complete(message);
                 }
             }
-            from.request(1);
+            webSocket.request(1);
             return null;
         }
     }
 
-    /** Calls a method of the protocol, and returns its result. */
+    /** Calls a DevTools method and returns its result. */
     public JsonNode call(String method, Map<String, ?> parameters) {
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        answers.put(++calls, answer);
-        ObjectNode message = JSON.valueToTree(Map.of("id", calls, "method", method, "params", parameters));
-        socket.sendText((tab == null ? message : message.put("sessionId", tab)).toString(), true)
+        CompletableFuture<JsonNode> future = new CompletableFuture<>();
+        pendingReplies.put(++lastRequestId, future);
+        ObjectNode message = JSON.valueToTree(Map.of("id", lastRequestId, "method", method, "params", parameters));
+        socket.sendText((sessionId == null ? message : message.put("sessionId", sessionId)).toString(), true)
                 .join();
-        JsonNode reply = answer.orTimeout(PATIENCE_SECONDS, SECONDS).join();
+        JsonNode reply = future.orTimeout(TIMEOUT_SECONDS, SECONDS).join();
         if (NAVIGATED.matcher(reply.at("/error/message").asString("")).find()) {
-            throw new Navigated(method + " failed: " + reply);
+            throw new NavigatedAwayError(method + " failed: " + reply);
         }
         if (reply.has("error") || reply.get("result").has("exceptionDetails")) {
             throw new AssertionError(method + " failed: " + reply);
@@ -151,7 +154,7 @@ public final class Chromium implements AutoCloseable {
         return reply.get("result");
     }
 
-    /** The parameters of all events of this name since {@link #forget}. */
+    /** Returns the parameters of all events with the given name since the last {@link #clearPageAndEvents}. */
     public List<JsonNode> events(String name) {
         return events.stream()
                 .filter(event -> event.path("method").asString("").equals(name))
@@ -159,13 +162,13 @@ public final class Chromium implements AutoCloseable {
                 .toList();
     }
 
-    /** Leaves the page and forgets all events. */
-    public void forget() {
+    /** Navigates to a blank page and discards all recorded events. */
+    public void clearPageAndEvents() {
         load("about:blank");
         events.clear();
     }
 
-    /** Loads an address afresh, also if only its fragment is new. */
+    /** Loads a URL from scratch, even if only its fragment differs from the current one. */
     public void open(String url) {
         load("about:blank");
         load(url);
@@ -184,18 +187,22 @@ public final class Chromium implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    /** Sets what the reader prefers: {@code light} or {@code dark}, and whether less motion. */
-    public void prefer(String scheme, boolean calm) {
+    /** Emulates the user's color scheme ({@code light} or {@code dark}) and reduced motion preference. */
+    public void emulatePreferences(String scheme, boolean reducedMotion) {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of(
                         "features",
                         List.of(
                                 Map.of("name", "prefers-color-scheme", "value", scheme),
-                                Map.of("name", "prefers-reduced-motion", "value", calm ? "reduce" : "no-preference"))));
+                                Map.of(
+                                        "name",
+                                        "prefers-reduced-motion",
+                                        "value",
+                                        reducedMotion ? "reduce" : "no-preference"))));
     }
 
-    /** The value of a script in the page. A promise is awaited. */
+    /** Evaluates a script in the page and returns its value, awaiting it if it is a promise. */
     public JsonNode eval(String script) {
         return call("Runtime.evaluate", Map.of("expression", script, "returnByValue", true, "awaitPromise", true))
                 .get("result")
@@ -207,21 +214,22 @@ public final class Chromium implements AutoCloseable {
         until(expression, () -> eval("!!(" + expression + ")").asBoolean());
     }
 
-    /** Waits until something is so. */
-    public void until(String what, BooleanSupplier done) {
-        long end = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!holds(done)) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waited in vain: " + what + "; the console has " + complaints());
+    /** Waits until a condition is true, or fails after the timeout. */
+    public void until(String description, BooleanSupplier condition) {
+        long deadlineNanos = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+        while (!isSatisfied(condition)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new AssertionError(
+                        "timed out waiting until " + description + "; console messages: " + consoleProblems());
             }
             LockSupport.parkNanos(20_000_000);
         }
     }
 
-    private static boolean holds(BooleanSupplier condition) {
+    private static boolean isSatisfied(BooleanSupplier condition) {
         try {
             return condition.getAsBoolean();
-        } catch (Navigated e) {
+        } catch (NavigatedAwayError e) {
             return false;
         }
     }
@@ -241,19 +249,19 @@ public final class Chromium implements AutoCloseable {
                             "text",
                             text,
                             "windowsVirtualKeyCode",
-                            KEYS.getOrDefault(key, 0),
+                            KEY_CODES.getOrDefault(key, 0),
                             "modifiers",
                             key.equals(name) ? 0 : 8));
         }
     }
 
-    /** Types where the focus is. */
+    /** Types text into the focused element. */
     public void type(String text) {
         call("Input.insertText", Map.of("text", text));
     }
 
-    /** What the console shows: errors of scripts, of the network and of the content policy, and warnings. */
-    public List<JsonNode> complaints() {
+    /** Returns the console's warnings and its script, network and content security policy errors. */
+    public List<JsonNode> consoleProblems() {
         return Stream.of("Runtime.exceptionThrown", "Runtime.consoleAPICalled", "Log.entryAdded")
                 .flatMap(name -> events(name).stream())
                 .filter(event -> !event.at("/entry/level").asString("").equals("verbose"))
@@ -263,11 +271,11 @@ public final class Chromium implements AutoCloseable {
     @Override
     public void close() {
         socket.abort();
-        end(process);
+        killTree(process);
     }
 
-    /** The parent ends first, or it would start its children again. */
-    private static void end(Process process) {
+    /** Kills the parent first, because it would otherwise restart its children. */
+    private static void killTree(Process process) {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The real servers of a store, on the loopback address. Members count from 0. */
+/** A real ZooKeeper or etcd ensemble on the loopback address. Members are numbered from 0. */
 public interface Ensemble extends AutoCloseable {
 
-    /** Starts the servers for the scheme {@code zk} or {@code etcd}, and waits until they serve. */
+    /** Starts an ensemble for the scheme {@code zk} or {@code etcd} and waits until it is ready. */
     static Ensemble start(String scheme, int members) throws Exception {
         return switch (scheme) {
             case "zk" -> ZooKeeperEnsemble.start(members);
@@ -16,33 +16,35 @@ public interface Ensemble extends AutoCloseable {
         };
     }
 
-    /** How the names of its sources begin. */
+    /** Returns the URI scheme, {@code zk} or {@code etcd}. */
     String scheme();
 
-    /** Where the members serve clients. */
+    /** Returns the members' client ports. */
     List<Integer> ports();
 
-    /** The name of the source at a path, such as {@code /site}. */
+    /** Returns the store URI for a path such as {@code /site}. */
     default String name(String path) {
         return name(ports(), path);
     }
 
-    /** The name of the same source through other ports, such as those of proxies. */
+    /** Returns the store URI for a path using other ports, such as those of proxies. */
     default String name(List<Integer> ports, String path) {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",", scheme() + "://", path));
     }
 
-    /** Ends a member. Its files stay. */
+    /** Kills a member but keeps its data. */
     void kill(int member) throws Exception;
 
-    /** Starts a killed member again. It may not serve yet. */
+    /** Restarts a killed member without waiting for it to become ready. */
     void restart(int member) throws Exception;
 
-    /** Waits until a member leads, and reports which. */
+    /** Waits for a leader and returns its index. */
     int leader() throws Exception;
 
-    /** Forgets what a watch needs to go on: ZooKeeper expires all sessions, and etcd compacts. */
-    void forget() throws Exception;
+    /**
+     * Discards the server state that watches depend on: ZooKeeper expires all sessions, and etcd compacts its history.
+     */
+    void invalidateWatches() throws Exception;
 
     @Override
     void close() throws IOException;

@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Real etcd processes. Where the program is missing, the test is skipped or fails, as {@link Peer#require} reports. */
+/**
+ * An ensemble of real etcd processes. If etcd is not installed, the test is skipped or fails; see {@link Peer#require}.
+ */
 public final class EtcdEnsemble implements Ensemble {
 
     private final HttpClient http =
@@ -63,7 +65,7 @@ public final class EtcdEnsemble implements Ensemble {
     @Override
     public void restart(int member) throws IOException, InterruptedException {
         int peer = peerPorts.get(member);
-        String all =
+        String initialCluster =
                 peerPorts.stream().map(port -> "m" + port + "=" + url(port)).collect(Collectors.joining(","));
         members.get(member)
                 .start(
@@ -74,7 +76,7 @@ public final class EtcdEnsemble implements Ensemble {
                                 "--advertise-client-urls=" + url(ports.get(member)),
                                 "--listen-peer-urls=" + url(peer),
                                 "--initial-advertise-peer-urls=" + url(peer),
-                                "--initial-cluster=" + all,
+                                "--initial-cluster=" + initialCluster,
                                 "--bcrypt-cost=4"));
     }
 
@@ -84,19 +86,19 @@ public final class EtcdEnsemble implements Ensemble {
 
     @Override
     public int leader() throws InterruptedException {
-        return Election.await(ports, port -> {
+        return LeaderProbe.awaitLeader(ports, port -> {
             String status = post(port, "maintenance/status", "{}");
             return number(status, "leader").equals(number(status, "member_id"));
         });
     }
 
     @Override
-    public void forget() throws IOException, InterruptedException {
+    public void invalidateWatches() throws IOException, InterruptedException {
         String revision = number(call("kv/put", "{\"key\":\"AQ==\"}"), "revision");
         call("kv/compaction", "{\"physical\":true,\"revision\":" + revision + "}");
     }
 
-    /** Sends JSON to a method of the leader's gateway, such as {@code auth/enable}, and returns the answer. */
+    /** Posts JSON to a gateway method of the leader, such as {@code auth/enable}, and returns the response body. */
     public String call(String method, String json) throws IOException, InterruptedException {
         return post(ports.get(leader()), method, json);
     }
@@ -115,11 +117,11 @@ public final class EtcdEnsemble implements Ensemble {
     }
 
     private static String number(String json, String field) throws IOException {
-        Matcher found = Pattern.compile("\"" + field + "\":\\s*\"(\\d+)\"").matcher(json);
-        if (!found.find()) {
+        Matcher matcher = Pattern.compile("\"" + field + "\":\\s*\"(\\d+)\"").matcher(json);
+        if (!matcher.find()) {
             throw new IOException("no " + field + " in " + json);
         }
-        return found.group(1);
+        return matcher.group(1);
     }
 
     @Override

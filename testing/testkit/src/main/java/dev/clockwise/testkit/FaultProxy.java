@@ -21,50 +21,49 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP proxy of a test, in front of a server on this machine, which treats what passes by a {@link Fault} that can be
- * changed at any time.
+ * A TCP proxy in front of a local server that injects a {@link NetworkFault}, which tests can change at any time.
  *
- * <p>It listens on the loopback address at a free port, which it keeps while it refuses connections: nobody else gets
- * it. One thread moves all bytes. Thread-safe.
+ * <p>It listens on a free loopback port and keeps that port reserved even while refusing connections. A single thread
+ * forwards all traffic. Thread-safe.
  */
 public final class FaultProxy implements AutoCloseable {
 
     private static final int BACKLOG = 1024;
 
     private final Selector selector;
-    /** Holds the port, and listens never. */
-    private final SocketChannel placeholder;
+    /** Keeps the port bound without listening on it. */
+    private final SocketChannel portReservation;
 
     private final InetSocketAddress address;
     private final Thread thread;
-    private final long begin = System.nanoTime() - 1;
+    private final long startNanos = System.nanoTime() - 1;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final List<ProxiedConnection> connections = new ArrayList<>();
 
-    private final Map<ProxiedConnection, Fault> singledOut = new HashMap<>();
-    private final List<String> cutNames = new ArrayList<>();
+    private final Map<ProxiedConnection, NetworkFault> connectionFaults = new HashMap<>();
+    private final List<String> isolatedClients = new ArrayList<>();
 
     private volatile int targetPort;
-    private volatile boolean over;
+    private volatile boolean closed;
     private final AtomicInteger accepted = new AtomicInteger();
-    private volatile int open;
+    private volatile int openCount;
     private @Nullable ServerSocketChannel listener;
-    private Fault fault = Fault.NONE;
+    private NetworkFault fault = NetworkFault.NONE;
 
-    private FaultProxy(InetSocketAddress at, int targetPort) throws IOException {
+    private FaultProxy(InetSocketAddress bindAddress, int targetPort) throws IOException {
         this.targetPort = targetPort;
         selector = Selector.open();
-        placeholder = SocketChannel.open();
-        boolean listens = false;
+        portReservation = SocketChannel.open();
+        boolean listening = false;
         try {
-            placeholder.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            placeholder.bind(at);
-            address = (InetSocketAddress) placeholder.getLocalAddress();
+            portReservation.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            portReservation.bind(bindAddress);
+            address = (InetSocketAddress) portReservation.getLocalAddress();
             listen();
-            listens = true;
+            listening = true;
         } finally {
-            if (!listens) {
-                placeholder.close();
+            if (!listening) {
+                portReservation.close();
                 selector.close();
             }
         }
@@ -73,54 +72,49 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy that passes all.
+     * Starts a proxy with no fault.
      *
-     * @param targetPort the server's port on the loopback address, at which nothing need listen yet
-     * @return the proxy, which listens
-     * @throws IOException when it cannot listen
+     * @param targetPort the server's loopback port; the server need not be running yet
+     * @throws IOException if the proxy cannot listen
      */
     public static FaultProxy start(int targetPort) throws IOException {
         return start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), targetPort);
     }
 
     /** Starts a proxy at a chosen address, such as the server's own port at 127.0.0.2. */
-    public static FaultProxy start(InetSocketAddress at, int targetPort) throws IOException {
-        FaultProxy proxy = new FaultProxy(at, targetPort);
+    public static FaultProxy start(InetSocketAddress bindAddress, int targetPort) throws IOException {
+        FaultProxy proxy = new FaultProxy(bindAddress, targetPort);
         proxy.thread.start();
         return proxy;
     }
 
-    /**
-     * The port on the loopback address where it listens.
-     *
-     * @return the port
-     */
+    /** Returns the proxy's loopback port. */
     public int port() {
         return address.getPort();
     }
 
     /**
-     * Has another server behind it from the next connection on.
+     * Forwards future connections to another server.
      *
-     * @param port the server's port on the loopback address
+     * @param port the server's loopback port
      */
-    public void target(int port) {
+    public void setTarget(int port) {
         targetPort = port;
     }
 
     /**
-     * Treats all connections so from now on, but for those of which bytes were thrown away or made up before: they keep
-     * their fault to their end.
+     * Applies a fault to all connections. A connection whose data has already been dropped or corrupted keeps its
+     * previous fault.
      *
-     * @param next the fault, or {@link Fault#NONE}
-     * @throws IOException when it cannot listen again
+     * @param newFault the fault, or {@link NetworkFault#NONE}
+     * @throws IOException if the proxy cannot resume listening
      */
-    public void become(Fault next) throws IOException {
-        ask(() -> {
-            fault = next;
-            singledOut.clear();
-            cutNames.clear();
-            if (next.kind() == Fault.Kind.REFUSING) {
+    public void setFault(NetworkFault newFault) throws IOException {
+        runOnProxyThread(() -> {
+            fault = newFault;
+            connectionFaults.clear();
+            isolatedClients.clear();
+            if (newFault.kind() == NetworkFault.Kind.REFUSING) {
                 stopListening();
                 connections.forEach(connection -> connection.close(true));
             } else {
@@ -130,70 +124,60 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Treats only the connections that are there now by a fault, until the next {@link #become}.
+     * Applies a fault only to the currently open connections, until the next {@link #setFault}.
      *
-     * @param theirs the fault
-     * @throws IOException when the proxy is closed
+     * @throws IOException if the proxy is closed
      */
-    public void afflictPresent(Fault theirs) throws IOException {
-        ask(() -> connections.forEach(connection -> singledOut.put(connection, theirs)));
+    public void setFaultOnExisting(NetworkFault connectionFault) throws IOException {
+        runOnProxyThread(() -> connections.forEach(connection -> connectionFaults.put(connection, connectionFault)));
     }
 
     /**
-     * Is {@link Fault#DEAF} to one client of many, until the next {@link #become}. This holds for its new connections too.
+     * Stops forwarding for one client's existing and new connections, until the next {@link #setFault}.
      *
-     * @param name text in the first bytes that the client sends on each connection
+     * @param name text that identifies the client in the first bytes that it sends on each connection
      */
-    public void cutOff(String name) throws IOException {
-        ask(() -> cutNames.add(name));
+    public void isolateClient(String name) throws IOException {
+        runOnProxyThread(() -> isolatedClients.add(name));
     }
 
     /**
-     * Resets all connections that are there.
+     * Resets all open connections.
      *
-     * @throws IOException when the proxy is closed
+     * @throws IOException if the proxy is closed
      */
     public void resetAll() throws IOException {
-        ask(() -> connections.forEach(connection -> connection.close(true)));
+        runOnProxyThread(() -> connections.forEach(connection -> connection.close(true)));
     }
 
-    /**
-     * How many connections were accepted in all.
-     *
-     * @return their number
-     */
+    /** Returns the total number of connections accepted. */
     public int accepted() {
         return accepted.get();
     }
 
-    /**
-     * How many connections are there now.
-     *
-     * @return their number
-     */
-    public int open() {
-        return open;
+    /** Returns the number of currently open connections. */
+    public int openConnections() {
+        return openCount;
     }
 
-    /** Work of the proxy's thread. */
     @FunctionalInterface
-    private interface Work {
+    private interface Task {
         void run() throws IOException;
     }
 
-    /** Has something done by the proxy's thread, and waits until it is. */
-    private void ask(Work work) throws IOException {
+    /** Runs a task on the proxy thread and waits for it to finish. */
+    private void runOnProxyThread(Task task) throws IOException {
         CompletableFuture<Optional<IOException>> done = new CompletableFuture<>();
         tasks.add(() -> {
             try {
-                work.run();
+                task.run();
                 done.complete(Optional.empty());
             } catch (IOException failure) {
                 done.complete(Optional.of(failure));
             }
         });
         selector.wakeup();
-        if (over) {
+        if (closed) {
             throw new IOException("the proxy is closed");
         }
         Optional<IOException> failure = done.join();
@@ -224,33 +208,33 @@ public final class FaultProxy implements AutoCloseable {
 
     private void run() {
         try {
-            long next = Long.MAX_VALUE;
-            while (!over) {
-                select(next);
+            long wakeupNanos = Long.MAX_VALUE;
+            while (!closed) {
+                select(wakeupNanos);
                 selector.selectedKeys().clear();
                 accept();
                 for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                     task.run();
                 }
-                next = moveAll();
+                wakeupNanos = forwardAll();
             }
-        } catch (IOException broken) {
-            throw new IllegalStateException("the proxy at port " + port() + " ended", broken);
+        } catch (IOException e) {
+            throw new IllegalStateException("the proxy on port " + port() + " failed", e);
         } finally {
-            over = true;
-            end();
+            closed = true;
+            shutDown();
         }
     }
 
     private long now() {
-        return System.nanoTime() - begin;
+        return System.nanoTime() - startNanos;
     }
 
-    private void select(long next) throws IOException {
-        if (next == Long.MAX_VALUE) {
+    private void select(long wakeupNanos) throws IOException {
+        if (wakeupNanos == Long.MAX_VALUE) {
             selector.select();
         } else {
-            long millis = TimeUnit.NANOSECONDS.toMillis(next - now());
+            long millis = TimeUnit.NANOSECONDS.toMillis(wakeupNanos - now());
             selector.select(Math.max(1, millis));
         }
     }
@@ -262,10 +246,10 @@ public final class FaultProxy implements AutoCloseable {
         for (SocketChannel client = listener.accept(); client != null; client = listener.accept()) {
             SocketChannel target = SocketChannel.open();
             target.configureBlocking(false);
-            boolean there = connects(target);
+            boolean reachable = tryConnect(target);
             ProxiedConnection connection = new ProxiedConnection(client, target, selector);
             accepted.incrementAndGet();
-            if (there) {
+            if (reachable) {
                 connections.add(connection);
             } else {
                 connection.close(true);
@@ -273,8 +257,8 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Begins to connect; false if the target refuses at once. */
-    private boolean connects(SocketChannel target) {
+    /** Starts connecting, and returns false if the target refuses immediately. */
+    private boolean tryConnect(SocketChannel target) {
         try {
             boolean unused = target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
             return true;
@@ -283,47 +267,47 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private long moveAll() {
+    private long forwardAll() {
         long now = now();
-        long next = Long.MAX_VALUE;
+        long wakeupNanos = Long.MAX_VALUE;
         for (ProxiedConnection connection : connections) {
             if (!connection.isClosed()) {
-                next = Math.min(next, connection.move(faultOf(connection), now));
+                wakeupNanos = Math.min(wakeupNanos, connection.forward(faultOf(connection), now));
             }
         }
         connections.removeIf(ProxiedConnection::isClosed);
-        open = connections.size();
-        return next;
+        openCount = connections.size();
+        return wakeupNanos;
     }
 
-    private Fault faultOf(ProxiedConnection connection) {
-        for (String name : cutNames) {
+    private NetworkFault faultOf(ProxiedConnection connection) {
+        for (String name : isolatedClients) {
             if (connection.greeting().contains(name)) {
-                return Fault.DEAF;
+                return NetworkFault.DEAF;
             }
         }
-        return singledOut.getOrDefault(connection, fault);
+        return connectionFaults.getOrDefault(connection, fault);
     }
 
-    private void end() {
+    private void shutDown() {
         connections.forEach(connection -> connection.close(true));
-        open = 0;
+        openCount = 0;
         try {
             stopListening();
-            placeholder.close();
+            portReservation.close();
             selector.close();
-        } catch (IOException broken) {
-            throw new IllegalStateException("the proxy at port " + port() + " was not closed", broken);
+        } catch (IOException e) {
+            throw new IllegalStateException("the proxy on port " + port() + " could not be closed", e);
         }
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
     }
 
-    /** Resets all connections, frees the port and ends the thread; does nothing the second time. */
+    /** Resets all connections, frees the port and stops the thread. Idempotent. */
     @Override
     public void close() {
-        over = true;
+        closed = true;
         selector.wakeup();
         boolean interrupted = false;
         while (thread.isAlive()) {

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A program that holds many idle connections to a Redis server on this machine, in a process of its own, for a process
- * has a limited number of open files. Each has sent one PING, and got its reply.
+ * A program that holds many idle connections to a local Redis server, each after one successful PING. It runs as a
+ * separate process because of the per-process limit on open files.
  */
 public final class IdleClients {
 
@@ -20,8 +20,8 @@ public final class IdleClients {
     /**
      * Opens the connections, prints {@code open}, and holds them until standard input ends.
      *
-     * @param arguments the server's port on the loopback address, and how many
-     * @throws IOException when a connection is refused or not answered
+     * @param arguments the server's loopback port and the number of connections
+     * @throws IOException if a connection is refused or closed
      */
     public static void main(String[] arguments) throws IOException {
         InetSocketAddress server =

@@ -20,15 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules of construction that every module keeps, held by its compiled main classes: which packages it has, what each
- * of them may know, and what the module may use. A module's test extends this, and adds the rules of its own.
+ * Architecture rules checked against each module's compiled main classes: its packages, their layering, and its
+ * external dependencies. Each module's architecture test extends this class and may add rules.
  */
 @Tag("cpu-bound")
 public abstract class ModuleArchitecture {
 
-    private static final String VAGUE = ".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)";
+    private static final String VAGUE_NAME = ".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)";
 
-    /** A pattern for a field of CLIENT LIST or INFO, or the string SCAN followed by COUNT in a constant pool. */
+    /**
+     * Matches class file constants that indicate a duplicate CLIENT LIST or INFO parser, or a hand-written SCAN loop.
+     */
     private static final Pattern PARSER_CONSTANT =
             Pattern.compile("(?s)(id|addr|name)=\\(|(run_id|_version|memory):\\(|\\x04SCAN.*\\x05COUNT");
 
@@ -36,53 +38,53 @@ public abstract class ModuleArchitecture {
     protected final JavaClasses classes;
 
     private final List<String> packages;
-    private final String[] uses;
+    private final String[] allowedDependencies;
 
     /**
-     * The rules of one module.
+     * Configures the rules for one module.
      *
-     * @param one any of its main classes: the others lie where this one does, and those of tests do not
-     * @param packages all its packages, each of which knows those before it and none behind it
-     * @param uses the packages outside of it that it may use, as ArchUnit writes them
+     * @param anyMainClass any main class of the module, used to locate the others
+     * @param packages all of the module's packages; each may depend only on earlier ones
+     * @param allowedDependencies the allowed external packages, as ArchUnit patterns
      */
-    protected ModuleArchitecture(Class<?> one, List<String> packages, List<String> uses) {
+    protected ModuleArchitecture(Class<?> anyMainClass, List<String> packages, List<String> allowedDependencies) {
         this.classes = new ClassFileImporter()
-                .importUrl(one.getProtectionDomain().getCodeSource().getLocation());
+                .importUrl(anyMainClass.getProtectionDomain().getCodeSource().getLocation());
         this.packages = packages;
-        this.uses = uses.toArray(String[]::new);
+        this.allowedDependencies = allowedDependencies.toArray(String[]::new);
     }
 
     @Test
-    void itHasThesePackages() {
+    void containsExactlyTheDeclaredPackages() {
         assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
                 .containsExactlyInAnyOrderElementsOf(packages);
     }
 
     @Test
-    void packagesKnowThoseBelowThemOnly() {
+    void packagesDependOnlyOnEarlierPackages() {
         for (int i = 0; i < packages.size() - 1; i++) {
-            String[] above = packages.subList(i + 1, packages.size()).toArray(String[]::new);
+            String[] laterPackages = packages.subList(i + 1, packages.size()).toArray(String[]::new);
             noClasses()
                     .that(resideInAnyPackage(packages.get(i)))
                     .should()
-                    .dependOnClassesThat(resideInAnyPackage(above))
+                    .dependOnClassesThat(resideInAnyPackage(laterPackages))
                     .check(classes);
         }
     }
 
-    /** So no other module of ours, above all none for tests, and no second library for what one does. */
+    /** Prevents dependencies on undeclared modules, especially test modules, and on redundant libraries. */
     @Test
-    void itUsesTheseOnly() {
+    void dependsOnlyOnAllowedPackages() {
         noClasses()
                 .should()
-                .dependOnClassesThat(
-                        not(resideInAnyPackage(packages.toArray(String[]::new)).or(resideInAnyPackage(uses))))
+                .dependOnClassesThat(not(resideInAnyPackage(packages.toArray(String[]::new))
+                        .or(resideInAnyPackage(allowedDependencies))))
                 .check(classes);
     }
 
     @Test
     void noClassHasAVagueName() {
-        assertThat(classes.stream().map(JavaClass::getSimpleName)).noneMatch(name -> name.matches(VAGUE));
+        assertThat(classes.stream().map(JavaClass::getSimpleName)).noneMatch(name -> name.matches(VAGUE_NAME));
     }
 
     @Test
@@ -94,7 +96,7 @@ public abstract class ModuleArchitecture {
         }
     }
 
-    /** Asserts that the module reads no socket itself, and has no constant that a second parser or scanner would need. */
+    /** Asserts that the module neither reads sockets directly nor has its own reply parser or SCAN loop. */
     protected final void assertUsesSharedRedisClient() throws IOException {
         noClasses().should().callMethod(Socket.class, "getInputStream").check(classes);
         for (JavaClass type : classes) {

@@ -8,34 +8,35 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A peer is a real program that a test runs Clockwise against: an executable, found by its name on the {@code PATH} or
- * in a system directory, a library for C, found by its header, or a package of Node.js, found by its folder.
+ * Locates a <em>peer</em>: third-party software that a test runs Clockwise against. A peer is an executable, a C
+ * library, a Node.js package or a Python package.
  *
- * <p>A test whose peer is missing is skipped, unless peers are required, by the system property
- * {@code clockwise.peers=required} or the environment variable {@code CLOCKWISE_PEERS=required}: then it fails.
+ * <p>If a peer is missing, the test is skipped. It fails instead if the system property {@code clockwise.peers} or the
+ * environment variable {@code CLOCKWISE_PEERS} is set to {@code required}.
  *
- * <p>Immutable, so thread-safe.
+ * <p>Immutable and thread-safe.
  */
 public final class Peer {
     /* Servers live in sbin, which the PATH of an ordinary user often leaves out. */
     private static final String SYSTEM_DIRECTORIES = "/usr/local/sbin:/usr/sbin:/sbin";
 
-    private static final String HEADERS = "/usr/local/include:/usr/include";
+    private static final String HEADER_DIRECTORIES = "/usr/local/include:/usr/include";
 
     /* Where npm -g and Debian put packages. */
-    private static final String MODULES = "/usr/local/lib/node_modules:/usr/lib/node_modules:/usr/share/nodejs";
+    private static final String NODE_MODULE_DIRECTORIES =
+            "/usr/local/lib/node_modules:/usr/lib/node_modules:/usr/share/nodejs";
 
-    /** What a peer is, and where it is said to be missing. */
+    /** The kind of peer, with a description of where it is searched for. */
     private enum Kind {
         EXECUTABLE("on the PATH"),
         HEADER("among the headers"),
-        MODULE("among the modules of Node.js"),
-        PYTHON("among Debian's packages of Python");
+        MODULE("among the Node.js modules"),
+        PYTHON("among Debian's Python packages");
 
-        private final String where;
+        private final String location;
 
-        Kind(String where) {
-            this.where = where;
+        Kind(String location) {
+            this.location = location;
         }
     }
 
@@ -56,10 +57,9 @@ public final class Peer {
     }
 
     /**
-     * The peer with an executable of this name, which need not exist.
+     * Returns a peer for an executable on the {@code PATH} or in a system directory. It need not be installed.
      *
-     * @param executable a file name without directories, such as {@code redis-server}
-     * @return the peer
+     * @param executable a file name such as {@code redis-server}
      */
     public static Peer named(String executable) {
         String path = System.getenv().getOrDefault("PATH", "");
@@ -67,32 +67,28 @@ public final class Peer {
     }
 
     /**
-     * The peer with a header of this name, which need not exist.
+     * Returns a peer for a C library. It need not be installed.
      *
-     * @param header as programs in C include it, such as {@code libmemcached/memcached.h}
-     * @return the peer
+     * @param header an include path such as {@code libmemcached/memcached.h}
      */
     public static Peer library(String header) {
-        return new Peer(header, HEADERS, Kind.HEADER, areRequired());
+        return new Peer(header, HEADER_DIRECTORIES, Kind.HEADER, areRequired());
     }
 
     /**
-     * The peer that is a package of Node.js of this name, which need not exist: installed for all, or where the
-     * environment variable {@code NODE_PATH} says.
+     * Returns a peer for a Node.js package, searched for globally and on {@code NODE_PATH}. It need not be installed.
      *
-     * @param module as programs require it, such as {@code ioredis}
-     * @return the peer, whose path is the package's folder
+     * @param module a package name such as {@code ioredis}
      */
     public static Peer module(String module) {
         String path = System.getenv().getOrDefault("NODE_PATH", "");
-        return new Peer(module, path + File.pathSeparator + MODULES, Kind.MODULE, areRequired());
+        return new Peer(module, path + File.pathSeparator + NODE_MODULE_DIRECTORIES, Kind.MODULE, areRequired());
     }
 
     /**
-     * The peer that is a package of Debian's Python, {@code /usr/bin/python3}, which need not exist.
+     * Returns a peer for a package of Debian's {@code /usr/bin/python3}. It need not be installed.
      *
-     * @param name as programs import it, such as {@code redis}
-     * @return the peer, whose path is the package's folder
+     * @param name an import name such as {@code redis}
      */
     public static Peer python(String name) {
         return new Peer(name, "/usr/lib/python3/dist-packages", Kind.PYTHON, areRequired());
@@ -103,20 +99,16 @@ public final class Peer {
                 .equals("required");
     }
 
-    /**
-     * The executable, header or folder, when this machine has it.
-     *
-     * @return its path, or empty
-     */
+    /** Returns the path of the executable, header or package directory, or empty if it is not installed. */
     public Optional<Path> path() {
         return Stream.of(directories.split(File.pathSeparator))
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> Path.of(directory, name))
-                .filter(this::isIt)
+                .filter(this::matches)
                 .findFirst();
     }
 
-    private boolean isIt(Path file) {
+    private boolean matches(Path file) {
         return switch (kind) {
             case EXECUTABLE -> Files.isRegularFile(file) && Files.isExecutable(file);
             case HEADER -> Files.isRegularFile(file);
@@ -126,11 +118,10 @@ public final class Peer {
     }
 
     /**
-     * The executable, header or folder, without which the calling test is over.
+     * Returns the path of the executable, header or package directory.
      *
-     * @return its path
-     * @throws org.opentest4j.TestAbortedException when it is missing: JUnit skips the test
-     * @throws AssertionError when it is missing though peers are required
+     * @throws org.opentest4j.TestAbortedException if it is missing, so that JUnit skips the test
+     * @throws AssertionError if it is missing and peers are required
      */
     public Path require() {
         Optional<Path> found = path();
@@ -138,9 +129,9 @@ public final class Peer {
             return found.get();
         }
         if (required) {
-            throw new AssertionError("the peer " + name + " is required but is not " + kind.where + ": install it");
+            throw new AssertionError("the peer " + name + " is required but is not " + kind.location + ": install it");
         }
-        return Assumptions.abort("the peer " + name + " is not " + kind.where + ": install it to run this test");
+        return Assumptions.abort("the peer " + name + " is not " + kind.location + ": install it to run this test");
     }
 
     @Override

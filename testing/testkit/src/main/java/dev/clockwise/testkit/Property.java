@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A property is a statement that a test checks on many seeded random inputs, the same ones in every run.
+ * Property-based testing with seeded random inputs, which are identical in every run.
  *
- * <p>Two system properties change which: {@code clockwise.seed} (a decimal long) makes every property begin with the
- * case of that seed, which replays a failure; {@code clockwise.cases} (1 or more) multiplies the number of cases.
+ * <p>Set the system property {@code clockwise.seed} (a decimal long) to start every check with that seed and replay a
+ * failure. Set {@code clockwise.cases} (1 or more) to multiply the number of cases.
  *
- * <p>The cases of a property run one after another in the calling thread. The methods are thread-safe.
+ * <p>Cases run sequentially on the calling thread. Thread-safe.
  */
 public final class Property {
     static final String SEED = "clockwise.seed";
@@ -25,22 +25,21 @@ public final class Property {
     private Property() {}
 
     /**
-     * Checks a property on random inputs that the test draws for itself.
+     * Checks a property on random inputs that the test generates itself. If a case is aborted, the whole check is
+     * aborted.
      *
-     * @param name what is claimed, for the failure's message
-     * @param cases how many inputs to try, at least 1
-     * @param test throws when the property does not hold for what it drew; its only source of chance must be the
-     *     argument
-     * @throws AssertionError when a case fails, with that case's seed and how to replay it; the cause is what the test
-     *     threw. An aborted case aborts the whole check instead.
-     * @throws IllegalArgumentException when {@code cases} or one of the system properties is out of range
+     * @param name describes the property in the failure message
+     * @param cases the number of inputs to try, at least 1
+     * @param test throws if the property is violated; its argument must be its only source of randomness
+     * @throws AssertionError if a case fails, with the seed needed to replay it and the test's exception as the cause
+     * @throws IllegalArgumentException if {@code cases} or a system property is out of range
      */
     public static void check(String name, int cases, Consumer<SplittableRandom> test) {
-        long count = positive("cases", cases) * positive(CASES, parse(CASES, 1));
-        long seed = parse(SEED, name.hashCode());
+        long count = requirePositive("cases", cases) * requirePositive(CASES, longProperty(CASES, 1));
+        long seed = longProperty(SEED, name.hashCode());
         SplittableRandom seeds = new SplittableRandom(seed).split();
         for (long number = 1; number <= count; number++, seed = seeds.nextLong()) {
-            Throwable failure = failure(test, new SplittableRandom(seed));
+            Throwable failure = runCatching(test, new SplittableRandom(seed));
             if (failure != null) {
                 throw new AssertionError(
                         name + ": case " + number + " of " + count + " failed, replay it with -D" + SEED + "=" + seed
@@ -51,41 +50,39 @@ public final class Property {
     }
 
     /**
-     * Checks a property on random lists, say of operations, and reduces one that fails to a smallest one.
+     * Checks a property on random lists, such as operation sequences, and shrinks a failing list.
      *
-     * <p>A reduced list is the failing list with elements left out, in the same order. It fails with an exception of
-     * the same class, and no longer does when any one element more is left out, unless the search for it hit its limit
-     * of {@value Shrink#ATTEMPTS} attempts.
+     * <p>The shrunk list is a subsequence that fails with the same exception class. Removing any further element stops
+     * that failure, unless shrinking reached its limit of {@value ListShrinker#MAX_ATTEMPTS} attempts.
      *
-     * @param <T> the lists' elements; their {@code toString} should say how to write them in a test
-     * @param name what is claimed, for the failure's message
-     * @param cases how many lists to try, at least 1
-     * @param generator makes a list without null; its only source of chance must be the argument
-     * @param test throws when the property does not hold for a list; must depend on the list alone, as it runs many
-     *     times, and on any part of a generated list
-     * @throws AssertionError when a case fails, with the smallest failing list beside what {@link #check} reports
-     * @throws IllegalArgumentException as {@link #check} does
+     * @param <T> the element type, whose {@code toString} should show how to reproduce the element in a test
+     * @param name describes the property in the failure message
+     * @param cases the number of lists to try, at least 1
+     * @param generator creates a list without nulls; its argument must be its only source of randomness
+     * @param test throws if the property is violated; must depend only on the list and accept any subsequence
+     * @throws AssertionError if a case fails, as in {@link #check}, including the shrunk list
+     * @throws IllegalArgumentException as in {@link #check}
      */
     public static <T> void checkSequence(
             String name, int cases, Function<SplittableRandom, List<T>> generator, Consumer<List<T>> test) {
         check(name, cases, random -> {
             List<T> list = List.copyOf(generator.apply(random));
-            Throwable failure = failure(test, list);
+            Throwable failure = runCatching(test, list);
             if (failure != null) {
-                Predicate<List<T>> fails = part -> {
-                    Throwable other = failure(test, part);
+                Predicate<List<T>> fails = sublist -> {
+                    Throwable other = runCatching(test, sublist);
                     return other != null && other.getClass() == failure.getClass();
                 };
-                List<T> smallest = Shrink.smallest(list, fails);
+                List<T> smallest = ListShrinker.smallest(list, fails);
                 throw new AssertionError(
                         "smallest failing list (" + smallest.size() + " of " + list.size() + " elements):"
-                                + lines(smallest),
-                        failure(test, smallest));
+                                + formatElements(smallest),
+                        runCatching(test, smallest));
             }
         });
     }
 
-    private static <T> @Nullable Throwable failure(Consumer<T> test, T input) {
+    private static <T> @Nullable Throwable runCatching(Consumer<T> test, T input) {
         try {
             test.accept(input);
             return null;
@@ -96,24 +93,24 @@ public final class Property {
         }
     }
 
-    private static String lines(List<?> elements) {
+    private static String formatElements(List<?> elements) {
         return IntStream.range(0, elements.size())
                 .mapToObj(index -> System.lineSeparator() + "  [" + index + "] " + elements.get(index))
                 .collect(Collectors.joining());
     }
 
-    private static long parse(String property, long standard) {
+    private static long longProperty(String property, long defaultValue) {
         String text = System.getProperty(property);
         try {
-            return text == null ? standard : Long.parseLong(text);
+            return text == null ? defaultValue : Long.parseLong(text);
         } catch (NumberFormatException notANumber) {
             throw new IllegalArgumentException(property + " must be a decimal long (was \"" + text + "\")", notANumber);
         }
     }
 
-    private static long positive(String what, long value) {
+    private static long requirePositive(String name, long value) {
         if (value < 1 || value > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException(what + " must be from 1 to 2^31 - 1 (was " + value + ")");
+            throw new IllegalArgumentException(name + " must be from 1 to 2^31 - 1 (was " + value + ")");
         }
         return value;
     }

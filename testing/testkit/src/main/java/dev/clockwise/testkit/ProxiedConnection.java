@@ -9,12 +9,12 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A connection through a {@link FaultProxy}, from a client to the target. TCP loses no bytes amid a stream, so once a
- * fault has thrown some away or made some up, the connection keeps that fault to its end. Used by the proxy's thread.
+ * One client connection through a {@link FaultProxy}. Real TCP never loses bytes mid-stream, so once a fault has
+ * dropped or injected data, the connection keeps that fault until it closes. Confined to the proxy thread.
  */
 final class ProxiedConnection {
 
-    private static final int CHUNK = 32 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     private final SocketChannel client;
     private final SocketChannel target;
@@ -23,26 +23,26 @@ final class ProxiedConnection {
     private final Direction requests = new Direction();
     private final Direction replies = new Direction();
 
-    private Fault fault = Fault.NONE;
-    /** How many more bytes of replies pass under this fault. */
-    private long budget;
+    private NetworkFault fault = NetworkFault.NONE;
+    /** The number of reply bytes that may still be forwarded under the current fault. */
+    private long replyBudgetBytes;
 
     private String greeting = "";
-    private boolean spoiled;
+    private boolean corrupted;
     private boolean halfClosed;
     private boolean garbageSent;
     private boolean closed;
 
-    /** Bytes on their way in one direction. */
+    /** The data in transit in one direction. */
     private static final class Direction {
-        private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK).limit(0);
-        /** What is to be written: the chunk, or what is made up. */
+        private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES).limit(0);
+        /** The pending output: either {@code chunk} or injected bytes. */
         private ByteBuffer bytes = chunk;
 
-        private boolean ended;
-        private boolean endPassed;
-        /** When it may be written; 0 for at once. */
-        private long due;
+        private boolean reachedEof;
+        private boolean eofForwarded;
+        /** The earliest time to write, or 0 for immediately. */
+        private long dueNanos;
     }
 
     ProxiedConnection(SocketChannel client, SocketChannel target, Selector selector) throws IOException {
@@ -55,7 +55,7 @@ final class ProxiedConnection {
         targetKey = target.register(selector, 0);
     }
 
-    /** The first bytes of the client; empty until they come. */
+    /** Returns the first bytes that the client sent, or an empty string if there are none yet. */
     String greeting() {
         return greeting;
     }
@@ -65,178 +65,180 @@ final class ProxiedConnection {
     }
 
     /**
-     * Moves what can be moved, and asks the selector to wake when more can.
+     * Forwards as much data as possible and updates the selector's interest set.
      *
-     * @param now the proxy's time, in nanoseconds; positive
-     * @return at which time to come again even if nothing is ready; {@link Long#MAX_VALUE} for never
+     * @param nowNanos the proxy's clock in nanoseconds; positive
+     * @return the time at which to call again even without I/O, or {@link Long#MAX_VALUE} if there is none
      */
-    long move(Fault wanted, long now) {
+    long forward(NetworkFault requestedFault, long nowNanos) {
         try {
             if (target.isConnectionPending() && !target.finishConnect()) {
-                interest(0, SelectionKey.OP_CONNECT);
+                setInterest(0, SelectionKey.OP_CONNECT);
                 return Long.MAX_VALUE;
             }
-            adopt(wanted);
-            reportEnd();
-            pass(requests, client, target, true, now);
+            applyFault(requestedFault);
+            halfCloseIfRequested();
+            pump(requests, client, target, true, nowNanos);
             if (!closed) {
-                pass(replies, target, client, false, now);
+                pump(replies, target, client, false, nowNanos);
             }
-            if (!closed && requests.endPassed && replies.endPassed) {
+            if (!closed && requests.eofForwarded && replies.eofForwarded) {
                 close(false);
             }
             if (closed) {
                 return Long.MAX_VALUE;
             }
-            interest(ops(requests, replies, true), ops(replies, requests, false));
-            return Math.min(due(requests), due(replies));
-        } catch (IOException broken) {
+            setInterest(interestOps(requests, replies, true), interestOps(replies, requests, false));
+            return Math.min(nextWakeup(requests), nextWakeup(replies));
+        } catch (IOException e) {
             close(true);
             return Long.MAX_VALUE;
         }
     }
 
-    private void adopt(Fault wanted) {
-        if (!spoiled && fault != wanted) {
-            fault = wanted;
-            budget = wanted.bytes();
+    private void applyFault(NetworkFault requestedFault) {
+        if (!corrupted && fault != requestedFault) {
+            fault = requestedFault;
+            replyBudgetBytes = requestedFault.bytes();
         }
     }
 
-    private void reportEnd() throws IOException {
-        if (fault.kind() == Fault.Kind.HALF_CLOSED && !halfClosed) {
+    private void halfCloseIfRequested() throws IOException {
+        if (fault.kind() == NetworkFault.Kind.HALF_CLOSED && !halfClosed) {
             halfClosed = true;
-            spoiled = true;
+            corrupted = true;
             client.shutdownOutput();
         }
     }
 
-    private boolean isPaused(boolean ofRequests) {
+    private boolean isPaused(boolean isRequest) {
         return switch (fault.kind()) {
             case DEAF -> true;
-            case STALL_AFTER -> !ofRequests && budget == 0;
+            case STALL_AFTER -> !isRequest && replyBudgetBytes == 0;
             default -> false;
         };
     }
 
-    private boolean isThrownAway(boolean ofRequests) {
+    private boolean shouldDiscard(boolean isRequest) {
         return switch (fault.kind()) {
             case SWALLOWING -> true;
-            case MUTE, HALF_CLOSED -> !ofRequests;
+            case MUTE, HALF_CLOSED -> !isRequest;
             default -> false;
         };
     }
 
-    private boolean isCounted(boolean ofRequests) {
-        return !ofRequests && (fault.kind() == Fault.Kind.RESET_AFTER || fault.kind() == Fault.Kind.STALL_AFTER);
+    private boolean isCounted(boolean isRequest) {
+        return !isRequest
+                && (fault.kind() == NetworkFault.Kind.RESET_AFTER || fault.kind() == NetworkFault.Kind.STALL_AFTER);
     }
 
-    private void pass(Direction way, SocketChannel from, SocketChannel to, boolean ofRequests, long now)
+    private void pump(Direction direction, SocketChannel from, SocketChannel to, boolean isRequest, long nowNanos)
             throws IOException {
-        while (!closed && !isPaused(ofRequests)) {
-            if (!way.bytes.hasRemaining() && !fill(way, from, ofRequests, now)) {
-                passEnd(way, to);
+        while (!closed && !isPaused(isRequest)) {
+            if (!direction.bytes.hasRemaining() && !fill(direction, from, isRequest, nowNanos)) {
+                forwardEof(direction, to);
                 return;
             }
-            if (ofRequests && greeting.isEmpty()) {
+            if (isRequest && greeting.isEmpty()) {
                 greeting = StandardCharsets.ISO_8859_1
-                        .decode(way.bytes.slice(0, way.bytes.limit()))
+                        .decode(direction.bytes.slice(0, direction.bytes.limit()))
                         .toString();
-                return; // They pass in the next turn, because the proxy may choose a fault by them.
+                return; // Forward these bytes in the next iteration, because the proxy may select a fault based on
+                // them.
             }
-            if (way.due > now) {
+            if (direction.dueNanos > nowNanos) {
                 return;
             }
-            way.due = 0;
-            if (!drain(way, to, ofRequests)) {
+            direction.dueNanos = 0;
+            if (!drain(direction, to, isRequest)) {
                 return;
             }
         }
     }
 
-    /** Reads; whether there is something to write. */
-    private boolean fill(Direction way, SocketChannel from, boolean ofRequests, long now) throws IOException {
-        if (way.ended) {
+    /** Reads a chunk and returns whether there is data to write. */
+    private boolean fill(Direction direction, SocketChannel from, boolean isRequest, long nowNanos) throws IOException {
+        if (direction.reachedEof) {
             return false;
         }
-        way.bytes = way.chunk.clear();
-        int count = from.read(way.bytes);
-        way.bytes.flip();
-        way.ended = count < 0;
+        direction.bytes = direction.chunk.clear();
+        int count = from.read(direction.bytes);
+        direction.bytes.flip();
+        direction.reachedEof = count < 0;
         if (count <= 0) {
             return false;
         }
-        if (isThrownAway(ofRequests)) {
-            spoiled = true;
-            way.bytes.limit(0);
+        if (shouldDiscard(isRequest)) {
+            corrupted = true;
+            direction.bytes.limit(0);
             return false;
         }
-        if (fault.kind() == Fault.Kind.GARBAGE && !ofRequests) {
-            way.bytes = ByteBuffer.wrap(garbageSent ? new byte[0] : fault.garbage());
+        if (fault.kind() == NetworkFault.Kind.GARBAGE && !isRequest) {
+            direction.bytes = ByteBuffer.wrap(garbageSent ? new byte[0] : fault.garbage());
             garbageSent = true;
-            spoiled = true;
-            return way.bytes.hasRemaining();
+            corrupted = true;
+            return direction.bytes.hasRemaining();
         }
-        if (fault.kind() == Fault.Kind.SLOW) {
-            way.due = now + fault.delayNanos() + count * 1_000_000_000L / fault.bytes();
+        if (fault.kind() == NetworkFault.Kind.SLOW) {
+            direction.dueNanos = nowNanos + fault.delayNanos() + count * 1_000_000_000L / fault.bytes();
         }
         return true;
     }
 
-    /** Writes; whether all was written. */
-    private boolean drain(Direction way, SocketChannel to, boolean ofRequests) throws IOException {
-        if (isThrownAway(ofRequests)) {
-            spoiled = true;
-            way.bytes.limit(0);
+    /** Writes pending data and returns whether all of it was written. */
+    private boolean drain(Direction direction, SocketChannel to, boolean isRequest) throws IOException {
+        if (shouldDiscard(isRequest)) {
+            corrupted = true;
+            direction.bytes.limit(0);
             return true;
         }
-        int end = way.bytes.limit();
-        if (isCounted(ofRequests)) {
-            way.bytes.limit((int) Math.min(end, way.bytes.position() + budget));
+        int end = direction.bytes.limit();
+        if (isCounted(isRequest)) {
+            direction.bytes.limit((int) Math.min(end, direction.bytes.position() + replyBudgetBytes));
         }
-        int count = to.write(way.bytes);
-        boolean whole = !way.bytes.hasRemaining();
-        way.bytes.limit(end);
-        if (isCounted(ofRequests)) {
-            budget -= count;
-            if (budget == 0 && fault.kind() == Fault.Kind.RESET_AFTER) {
+        int count = to.write(direction.bytes);
+        boolean fullyWritten = !direction.bytes.hasRemaining();
+        direction.bytes.limit(end);
+        if (isCounted(isRequest)) {
+            replyBudgetBytes -= count;
+            if (replyBudgetBytes == 0 && fault.kind() == NetworkFault.Kind.RESET_AFTER) {
                 close(true);
             }
         }
-        return whole && !way.bytes.hasRemaining();
+        return fullyWritten && !direction.bytes.hasRemaining();
     }
 
-    private void passEnd(Direction way, SocketChannel to) throws IOException {
-        if (way.ended && !way.endPassed) {
-            way.endPassed = true;
+    private void forwardEof(Direction direction, SocketChannel to) throws IOException {
+        if (direction.reachedEof && !direction.eofForwarded) {
+            direction.eofForwarded = true;
             if (!(halfClosed && to == client)) {
                 to.shutdownOutput();
             }
         }
     }
 
-    /** What one side is asked for: to be read from for one direction, and written to for the other. */
-    private int ops(Direction read, Direction written, boolean readsRequests) {
+    /** Returns the selector interest for a channel that is read for one direction and written for the other. */
+    private int interestOps(Direction read, Direction written, boolean readsRequests) {
         int ops = 0;
-        if (!read.ended && !read.bytes.hasRemaining() && !isPaused(readsRequests)) {
+        if (!read.reachedEof && !read.bytes.hasRemaining() && !isPaused(readsRequests)) {
             ops |= SelectionKey.OP_READ;
         }
-        if (written.bytes.hasRemaining() && !isPaused(!readsRequests) && written.due == 0) {
+        if (written.bytes.hasRemaining() && !isPaused(!readsRequests) && written.dueNanos == 0) {
             ops |= SelectionKey.OP_WRITE;
         }
         return ops;
     }
 
-    private void interest(int ofClient, int ofTarget) {
-        clientKey.interestOps(ofClient);
-        targetKey.interestOps(ofTarget);
+    private void setInterest(int clientOps, int targetOps) {
+        clientKey.interestOps(clientOps);
+        targetKey.interestOps(targetOps);
     }
 
-    private static long due(Direction way) {
-        return way.due == 0 ? Long.MAX_VALUE : way.due;
+    private static long nextWakeup(Direction direction) {
+        return direction.dueNanos == 0 ? Long.MAX_VALUE : direction.dueNanos;
     }
 
-    /** Ends both sides: with a reset, or in peace. */
+    /** Closes both sides, with a TCP reset or gracefully. */
     void close(boolean reset) {
         closed = true;
         try {

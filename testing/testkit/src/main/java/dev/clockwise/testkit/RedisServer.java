@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A real Redis server of a test: a {@link LocalRedis} that may also be a node of a Redis Cluster.
+ * A real Redis server for a test: a {@link LocalRedis} that may also be a Redis Cluster node.
  *
- * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} reports. Thread-safe.
+ * <p>Redis need not be installed. {@code CLOCKWISE_REDIS} selects the binary; see {@link RedisBinary#selected()}.
+ * Thread-safe.
  */
 public final class RedisServer implements AutoCloseable {
     private final LocalRedis redis;
@@ -21,36 +22,34 @@ public final class RedisServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server at a free port, and waits until it accepts connections.
+     * Starts a server on a free port and waits until it accepts connections.
      *
-     * @param options options as on the command line of {@code redis-server}, such as {@code --cluster-enabled yes}
-     * @return the running server
-     * @throws IOException when it does not start; the message has the end of its log
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @param options {@code redis-server} command-line options, such as {@code --cluster-enabled yes}
+     * @throws IOException if it fails to start; the message includes the end of its log
+     * @throws InterruptedException if interrupted; no process is left running
      */
     public static RedisServer start(String... options) throws IOException, InterruptedException {
         return start(version(), options);
     }
 
-    /** The same with another program than the {@linkplain #version usual one}. */
+    /** Starts the given binary, instead of the {@linkplain #version default}, on a free port. */
     public static RedisServer start(RedisBinary binary, String... options) throws IOException, InterruptedException {
         return new RedisServer(LocalRedis.start(binary, supportedOptions(binary, options)));
     }
 
     /**
-     * Starts a server at a chosen port, such as the port of one that was closed.
+     * Starts a server on the given port, for example to replace one that was closed.
      *
-     * @param port the port
-     * @param options as on the command line; {@code --enable-debug-command} is dropped before 7.0, where DEBUG always works
-     * @return the running server
-     * @throws IOException when it does not start; the message has the end of its log
-     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     * @param options command-line options; {@code --enable-debug-command} is dropped before 7.0, where DEBUG is always
+     *     enabled
+     * @throws IOException if it fails to start; the message includes the end of its log
+     * @throws InterruptedException if interrupted; no process is left running
      */
     public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
         return start(version(), port, options);
     }
 
-    /** The same with another program than the {@linkplain #version usual one}. */
+    /** Starts the given binary, instead of the {@linkplain #version default}, on the given port. */
     public static RedisServer start(RedisBinary binary, int port, String... options)
             throws IOException, InterruptedException {
         return port == 0
@@ -59,22 +58,20 @@ public final class RedisServer implements AutoCloseable {
     }
 
     private static String[] supportedOptions(RedisBinary binary, String... options) {
-        List<String> known = new ArrayList<>(List.of(options));
-        int debug = known.indexOf("--enable-debug-command");
+        List<String> supported = new ArrayList<>(List.of(options));
+        int debug = supported.indexOf("--enable-debug-command");
         if (debug >= 0 && !binary.isAtLeast(7, 0)) {
-            known.subList(debug, debug + 2).clear();
+            supported.subList(debug, debug + 2).clear();
         }
-        return known.toArray(String[]::new);
+        return supported.toArray(String[]::new);
     }
 
     /**
-     * What all servers of this JVM run. A test asks, for example, {@code RedisServer.version().isAtLeast(7, 0)}.
-     *
-     * @return the product, its version and its file
+     * Returns the default server binary for this JVM, for checks such as {@code RedisServer.version().isAtLeast(7, 0)}.
      */
     public static RedisBinary version() {
         try {
-            return RedisBinary.chosen();
+            return RedisBinary.selected();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (InterruptedException interrupted) {
@@ -87,44 +84,35 @@ public final class RedisServer implements AutoCloseable {
         return redis.directory();
     }
 
-    /**
-     * The port on the loopback address.
-     *
-     * @return the port
-     */
+    /** Returns the loopback port. */
     public int port() {
         return redis.port();
     }
 
     /**
-     * A new connection.
+     * Opens a connection, which the caller must close.
      *
-     * @return the connection, which the caller closes
-     * @throws IOException when the server has ended
+     * @throws IOException if the server is not running
      */
     public TestClient connect() throws IOException {
         return new TestClient(port());
     }
 
-    /**
-     * The server's process.
-     *
-     * @return its handle
-     */
+    /** Returns the server's process. */
     public ProcessHandle process() {
         return redis.process();
     }
 
-    /** Sends a signal to the process: STOP freezes the server, and CONT lets it go on. */
+    /** Sends a signal to the process: STOP freezes the server, and CONT resumes it. */
     public void signal(String name) throws IOException, InterruptedException {
         String command = "kill -" + name + " " + process().pid();
         int exit = new ProcessBuilder("sh", "-c", command).start().waitFor();
         if (exit != 0) {
-            throw new IOException(command + " ended with " + exit);
+            throw new IOException(command + " exited with " + exit);
         }
     }
 
-    /** Kills the server, waits for its end and removes its directory; does nothing the second time. */
+    /** Kills the server, waits for it to exit and deletes its directory. Idempotent. */
     @Override
     public void close() {
         redis.close();

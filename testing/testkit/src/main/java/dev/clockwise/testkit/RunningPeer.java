@@ -14,13 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real server that runs for a test, with a directory of its own in which its log is.
+ * A third-party server process run for a test, with a temporary directory that contains its log.
  *
- * <p>It runs from {@link #start} to {@link #close}, and at the longest until this JVM exits, unless the JVM is killed.
- * Thread-safe, once it runs.
+ * <p>It runs from {@link #start} until {@link #close} or a normal JVM exit. Thread-safe once started.
  */
 public final class RunningPeer implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Set<RunningPeer> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -28,17 +27,16 @@ public final class RunningPeer implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> OPEN.forEach(RunningPeer::closeAtExit)));
     }
 
-    /** Whether a server is ready. */
+    /** Checks whether a server has finished starting. */
     @FunctionalInterface
-    public interface Ready {
+    public interface ReadinessProbe {
 
         /**
-         * Asks the server.
+         * Returns whether the server responds.
          *
-         * @return whether it answers
-         * @throws IOException which means that it does not
+         * @throws IOException if it does not, which is treated as false
          */
-        boolean answers() throws IOException;
+        boolean isReady() throws IOException;
     }
 
     private final Peer peer;
@@ -47,10 +45,9 @@ public final class RunningPeer implements AutoCloseable {
     private @Nullable Process process;
 
     /**
-     * A peer that does not run yet; skips or fails the calling test where it is missing, as {@link Peer#require} reports.
+     * Prepares to run an executable. Skips or fails the calling test if it is not installed; see {@link Peer#require}.
      *
-     * @param executable its name
-     * @throws IOException when it cannot have a directory
+     * @throws IOException if the temporary directory cannot be created
      */
     public RunningPeer(String executable) throws IOException {
         peer = Peer.named(executable);
@@ -59,11 +56,7 @@ public final class RunningPeer implements AutoCloseable {
         OPEN.add(this);
     }
 
-    /**
-     * Where its files are; it is removed when the peer is closed.
-     *
-     * @return the directory
-     */
+    /** Returns the working directory, which is deleted on close. */
     public Path directory() {
         return directory;
     }
@@ -75,12 +68,12 @@ public final class RunningPeer implements AutoCloseable {
     /**
      * Starts the process and waits until it is ready.
      *
-     * @param ready asked again and again
-     * @param arguments those of the command line
-     * @throws IOException when it ends, or is not ready within 30 seconds; the message has its log
-     * @throws InterruptedException when the calling thread is interrupted
+     * @param probe polled until it returns true
+     * @param arguments the command-line arguments
+     * @throws IOException if the process exits or is not ready within 30 seconds; the message includes its log
+     * @throws InterruptedException if the calling thread is interrupted
      */
-    public void start(Ready ready, List<String> arguments) throws IOException, InterruptedException {
+    public void start(ReadinessProbe probe, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable.toString()));
         command.addAll(arguments);
         Process started = new ProcessBuilder(command)
@@ -89,31 +82,30 @@ public final class RunningPeer implements AutoCloseable {
                 .redirectOutput(log().toFile())
                 .start();
         process = started;
-        long begin = System.nanoTime();
-        while (!isReady(ready)) {
+        long startNanos = System.nanoTime();
+        while (!isReady(probe)) {
             if (started.waitFor(20, TimeUnit.MILLISECONDS)) {
-                throw new IOException(peer + " ended with " + started.exitValue() + ": " + Files.readString(log()));
+                throw new IOException(peer + " exited with " + started.exitValue() + ": " + Files.readString(log()));
             }
-            if (System.nanoTime() - begin > START_LIMIT.toNanos()) {
-                throw new IOException(
-                        peer + " did not answer within " + START_LIMIT.toSeconds() + " s: " + Files.readString(log()));
+            if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
+                throw new IOException(peer + " did not respond within " + START_TIMEOUT.toSeconds() + " s: "
+                        + Files.readString(log()));
             }
         }
     }
 
-    private static boolean isReady(Ready ready) {
+    private static boolean isReady(ReadinessProbe probe) {
         try {
-            return ready.answers();
+            return probe.isReady();
         } catch (IOException notYet) {
             return false;
         }
     }
 
     /**
-     * The process.
+     * Returns the process.
      *
-     * @return its handle
-     * @throws IllegalStateException when it was not started
+     * @throws IllegalStateException if it has not been started
      */
     public ProcessHandle process() {
         Process started = process;
@@ -126,15 +118,12 @@ public final class RunningPeer implements AutoCloseable {
     private void closeAtExit() {
         try {
             close();
-        } catch (IOException left) {
-            System.err.println("the files of " + peer + " were left behind: " + left);
+        } catch (IOException e) {
+            System.err.println("could not delete the files of " + peer + ": " + e);
         }
     }
 
-    /**
-     * Kills the process and those that it started, waits for its end and removes the directory; nothing the second
-     * time.
-     */
+    /** Kills the process and its descendants, waits for them to exit and deletes the directory. Idempotent. */
     @Override
     public void close() throws IOException {
         Process started = process;
@@ -149,8 +138,8 @@ public final class RunningPeer implements AutoCloseable {
         OPEN.remove(this);
         if (Files.exists(directory)) {
             List<Path> files;
-            try (Stream<Path> all = Files.walk(directory)) {
-                files = all.sorted(Comparator.reverseOrder()).toList();
+            try (Stream<Path> paths = Files.walk(directory)) {
+                files = paths.sorted(Comparator.reverseOrder()).toList();
             }
             for (Path file : files) {
                 Files.delete(file);

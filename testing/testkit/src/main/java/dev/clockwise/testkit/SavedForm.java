@@ -11,7 +11,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.zip.GZIPOutputStream;
 
-/** The forms in which people save a text. Each reader of files must read all of them like the clean one. */
+/**
+ * The encodings and line endings in which users save text files. Every file reader must treat all of them like
+ * {@link #CLEAN}.
+ */
 public enum SavedForm {
     CLEAN,
     BOM,
@@ -28,7 +31,7 @@ public enum SavedForm {
     GZIP,
     GZIP_OF_POWERSHELL;
 
-    /** The file of a text whose lines end with a newline. */
+    /** Encodes text with {@code \n} line endings in this form. */
     public byte[] of(String text) {
         return switch (this) {
             case CLEAN -> text.getBytes(UTF_8);
@@ -48,14 +51,14 @@ public enum SavedForm {
         };
     }
 
-    /** The bytes, packed by gzip. */
+    /** Compresses bytes with gzip. */
     public static byte[] gzip(byte[] bytes) {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(packed)) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(compressed)) {
             out.write(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return packed.toByteArray();
+        return compressed.toByteArray();
     }
 }

@@ -10,9 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Connections to a Redis server on this machine that ask for much and read nothing, until they are closed. Not thread-safe.
- */
+/** Connections to a local Redis server that send many requests and never read the replies. Not thread-safe. */
 public final class SlowReaders implements AutoCloseable {
 
     private final List<SocketChannel> clients = new ArrayList<>();
@@ -20,14 +18,13 @@ public final class SlowReaders implements AutoCloseable {
     private SlowReaders() {}
 
     /**
-     * Opens connections, each of which asks as often as given, at once.
+     * Opens connections, each of which immediately pipelines the same request many times.
      *
-     * @param port the server's port on the loopback address
-     * @param count how many connections
-     * @param request what each asks, as an inline command without its end
-     * @param times how often
-     * @return the connections
-     * @throws IOException when one is refused
+     * @param port the server's loopback port
+     * @param count the number of connections
+     * @param request an inline command without its line terminator
+     * @param times the number of repetitions per connection
+     * @throws IOException if a connection is refused
      */
     public static SlowReaders open(int port, int count, String request, int times) throws IOException {
         SlowReaders readers = new SlowReaders();
@@ -53,20 +50,19 @@ public final class SlowReaders implements AutoCloseable {
     }
 
     /**
-     * How many of them the server has closed, once what it sent before is read.
+     * Drains the received data and returns the number of connections that the server has closed.
      *
-     * @return their number
-     * @throws IOException when they cannot be read from
+     * @throws IOException if reading fails
      */
     public int closedByServer() throws IOException {
         int closed = 0;
-        ByteBuffer some = ByteBuffer.allocate(64 << 10);
+        ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
         for (SocketChannel client : clients) {
             try {
                 int count;
                 do {
-                    some.clear();
-                    count = client.read(some);
+                    buffer.clear();
+                    count = client.read(buffer);
                 } while (count > 0);
                 closed += count < 0 ? 1 : 0;
             } catch (IOException reset) {
@@ -76,7 +72,7 @@ public final class SlowReaders implements AutoCloseable {
         return closed;
     }
 
-    /** Closes all. */
+    /** Closes all connections. */
     @Override
     public void close() throws IOException {
         for (SocketChannel client : clients) {

@@ -15,21 +15,21 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 
 /**
- * The Redis client of all tests. It sends bytes and reads whole replies, in RESP2 and RESP3.
+ * A minimal Redis client for tests. It sends raw bytes and reads complete RESP2 or RESP3 replies.
  *
- * <p>It shares no code with the router, so a fault in the router's codec cannot hide itself. A reply that does not come
- * within 30 seconds is an {@link IOException}. One thread may send while another reads.
+ * <p>It shares no code with the router, so it cannot mask a bug in the router's codec. Reads throw {@link IOException}
+ * after 30 seconds. One thread may send while another reads.
  */
 public final class TestClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final InputStream in;
 
-    /** Talks over a socket that is connected. */
+    /** Wraps a connected socket. */
     public TestClient(Socket connected) throws IOException {
         socket = connected;
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -39,22 +39,24 @@ public final class TestClient implements AutoCloseable {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** Splits a line at its blanks. Each character is one byte. */
-    public static byte[][] words(String line) {
+    /** Splits a line at spaces, encoding each character as one byte. */
+    public static byte[][] splitArguments(String line) {
         return bytes(line.split(" ", -1), ISO_8859_1);
     }
 
-    private static byte[][] bytes(String[] words, Charset charset) {
-        return Arrays.stream(words).map(word -> word.getBytes(charset)).toArray(byte[][]::new);
+    private static byte[][] bytes(String[] arguments, Charset charset) {
+        return Arrays.stream(arguments)
+                .map(argument -> argument.getBytes(charset))
+                .toArray(byte[][]::new);
     }
 
-    /** The bytes of a command. */
-    public static byte[] request(byte[]... words) {
+    /** Encodes a command as a RESP array. */
+    public static byte[] request(byte[]... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(line("*" + words.length));
-        for (byte[] word : words) {
-            out.writeBytes(line("$" + word.length));
-            out.writeBytes(word);
+        out.writeBytes(line("*" + arguments.length));
+        for (byte[] argument : arguments) {
+            out.writeBytes(line("$" + argument.length));
+            out.writeBytes(argument);
             out.writeBytes(line(""));
         }
         return out.toByteArray();
@@ -64,80 +66,80 @@ public final class TestClient implements AutoCloseable {
         return (text + "\r\n").getBytes(ISO_8859_1);
     }
 
-    /** Sends bytes as they are. */
+    /** Sends raw bytes. */
     public void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
-    /** Sends a command in UTF-8. It does not wait for the reply. */
-    public void send(String... words) throws IOException {
-        send(request(bytes(words, UTF_8)));
+    /** Sends a command in UTF-8 without waiting for the reply. */
+    public void send(String... arguments) throws IOException {
+        send(request(bytes(arguments, UTF_8)));
     }
 
     /** Sends a command and returns its reply. */
-    public byte[] ask(byte[]... words) throws IOException {
-        send(request(words));
+    public byte[] call(byte[]... arguments) throws IOException {
+        send(request(arguments));
         return read();
     }
 
-    /** Sends the {@link #words} of a line and returns the reply as text. */
-    public String ask(String line) throws IOException {
-        return new String(ask(words(line)), ISO_8859_1);
+    /** Sends a space-separated command and returns the raw reply as text. */
+    public String call(String line) throws IOException {
+        return new String(call(splitArguments(line)), ISO_8859_1);
     }
 
-    /** The next reply, byte for byte. */
+    /** Reads the raw bytes of the next reply. */
     public byte[] read() throws IOException {
         ByteArrayOutputStream reply = new ByteArrayOutputStream();
-        for (long missing = 1; missing > 0; missing--) {
-            String head = readLine();
-            reply.writeBytes(line(head));
-            switch (head.charAt(0)) {
+        for (long pendingValues = 1; pendingValues > 0; pendingValues--) {
+            String header = readLine();
+            reply.writeBytes(line(header));
+            switch (header.charAt(0)) {
                 case '+', '-', ':', '_', ',', '#', '(' -> {}
-                case '*', '~', '>' -> missing += Math.max(0, number(head));
-                case '%' -> missing += 2 * number(head);
-                case '|' -> missing += 2 * number(head) + 1;
+                case '*', '~', '>' -> pendingValues += Math.max(0, number(header));
+                case '%' -> pendingValues += 2 * number(header);
+                case '|' -> pendingValues += 2 * number(header) + 1;
                 case '$', '=', '!' -> {
-                    if (number(head) >= 0) {
-                        reply.writeBytes(readBody(number(head)));
+                    if (number(header) >= 0) {
+                        reply.writeBytes(readBody(number(header)));
                         reply.writeBytes(line(""));
                     }
                 }
-                default -> throw new IOException("the line \"" + head + "\" begins no reply");
+                default -> throw new IOException("the line \"" + header + "\" is not the start of a reply");
             }
         }
         return reply.toByteArray();
     }
 
-    /** The next reply, which must be an integer. */
+    /** Reads the next reply, which must be an integer. */
     public long readNumber() throws IOException {
-        return readHead(':');
+        return readHeader(':');
     }
 
-    /** The content of the next reply, which must be a bulk string. */
+    /** Reads the content of the next reply, which must be a bulk string. */
     public byte[] readBytes() throws IOException {
-        long length = readHead('$');
+        long length = readHeader('$');
         if (length < 0) {
-            throw new IOException("the reply is null where bytes were expected");
+            throw new IOException("expected a bulk string but the reply is null");
         }
         return readBody(length);
     }
 
-    private long readHead(char type) throws IOException {
-        String head = readLine();
-        if (head.isEmpty() || head.charAt(0) != type) {
-            throw new IOException("the reply is \"" + head + "\" where one that begins with " + type + " was expected");
+    private long readHeader(char type) throws IOException {
+        String header = readLine();
+        if (header.isEmpty() || header.charAt(0) != type) {
+            throw new IOException("expected a reply that starts with " + type + " but got \"" + header + "\"");
         }
-        return number(head);
+        return number(header);
     }
 
-    private static long number(String head) {
-        return Long.parseLong(head.substring(1));
+    private static long number(String header) {
+        return Long.parseLong(header.substring(1));
     }
 
     private byte[] readBody(long length) throws IOException {
         byte[] bytes = in.readNBytes(Math.toIntExact(length));
         if (!readLine().isEmpty()) {
-            throw new IOException("a string is longer than its length of " + length);
+            throw new IOException("a bulk string is longer than its declared length of " + length);
         }
         return bytes;
     }
@@ -161,7 +163,7 @@ public final class TestClient implements AutoCloseable {
         return (char) next;
     }
 
-    /** Waits for the other side: true if it closes the connection, false if it sends more. */
+    /** Blocks until the server closes the connection (true) or sends more data (false). */
     public boolean isClosed() throws IOException {
         try {
             return in.read() < 0;
@@ -170,7 +172,7 @@ public final class TestClient implements AutoCloseable {
         }
     }
 
-    /** The port of this side. */
+    /** Returns the client's local port. */
     public int localPort() {
         return socket.getLocalPort();
     }

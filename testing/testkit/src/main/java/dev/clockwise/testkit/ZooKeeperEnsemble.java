@@ -16,7 +16,7 @@ import javax.management.ObjectName;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingCluster;
 
-/** Real ZooKeeper servers in this JVM. A module that uses them names {@code curator-test} in its pom. */
+/** An ensemble of real ZooKeeper servers in this JVM. A module that uses it must depend on {@code curator-test}. */
 public final class ZooKeeperEnsemble implements Ensemble {
 
     private static final int TICK_MILLIS = 2000;
@@ -80,7 +80,7 @@ public final class ZooKeeperEnsemble implements Ensemble {
 
     @Override
     public int leader() throws InterruptedException {
-        return Election.await(ports(), port -> {
+        return LeaderProbe.awaitLeader(ports(), port -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout(2000);
                 socket.getOutputStream().write("srvr".getBytes(UTF_8));
@@ -90,9 +90,9 @@ public final class ZooKeeperEnsemble implements Ensemble {
         });
     }
 
-    /** Ends the sessions of all ensembles in this JVM, as an operator does by JMX. */
+    /** Terminates the sessions of all ensembles in this JVM through JMX. */
     @Override
-    public void forget() throws JMException {
+    public void invalidateWatches() throws JMException {
         MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
         List<ObjectName> sessions = beans.queryNames(new ObjectName("org.apache.ZooKeeperService:*"), null).stream()
                 .filter(name -> name.toString().contains("=Connections,"))
@@ -104,7 +104,7 @@ public final class ZooKeeperEnsemble implements Ensemble {
             try {
                 beans.invoke(session, "terminateSession", null, null);
             } catch (InstanceNotFoundException gone) {
-                // Its client has left meanwhile.
+                // The client has already disconnected.
             }
         }
     }

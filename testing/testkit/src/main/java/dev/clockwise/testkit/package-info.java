@@ -1,4 +1,4 @@
-/** What the tests of every module share: seeded properties, real peers, and faults on the way to them. */
+/** Test support shared by all modules: seeded property tests, real third-party servers, and network fault injection. */
 @NullMarked
 package dev.clockwise.testkit;
 

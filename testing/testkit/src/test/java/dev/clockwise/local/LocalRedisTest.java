@@ -36,7 +36,7 @@ class LocalRedisTest {
         }
         try (LocalRedis again = LocalRedis.start(port, "--requirepass", "a b");
                 TestClient talk = new TestClient(port)) {
-            assertThat(talk.ask("PING")).startsWith("-NOAUTH");
+            assertThat(talk.call("PING")).startsWith("-NOAUTH");
             assertThat(Files.getPosixFilePermissions(again.directory()))
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
@@ -62,24 +62,24 @@ class LocalRedisTest {
     void theFirstProgramThatIsNewEnoughIsChosen() throws Exception {
         Map<String, String> environment = Map.of("PATH", ":/nowhere:" + folder);
         program("redis-server", "Redis server v=6.0.16 sha=0");
-        assertThat(RedisBinary.choose(environment).version()).startsWith("6.2.");
+        assertThat(RedisBinary.select(environment).version()).startsWith("6.2.");
         program("valkey-server", "Valkey server v=8.0.1 sha=0");
-        assertThat(RedisBinary.choose(environment)).hasToString("Valkey 8.0.1");
+        assertThat(RedisBinary.select(environment)).hasToString("Valkey 8.0.1");
         program("redis-server", "Redis server v=10.0.0 sha=0");
-        assertThat(RedisBinary.choose(environment)).hasToString("Redis 10.0.0");
+        assertThat(RedisBinary.select(environment)).hasToString("Redis 10.0.0");
     }
 
     @Test
-    void theVariableDecides() throws Exception {
+    void environmentVariableSelectsBinary() throws Exception {
         Path named = program("redis-server", "Redis server v=7.2.0");
         Map<String, String> environment = Map.of("CLOCKWISE_REDIS", named.toString());
-        assertThat(RedisBinary.choose(environment).path()).isEqualTo(named);
-        assertThat(RedisBinary.choose(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString()))
+        assertThat(RedisBinary.select(environment).path()).isEqualTo(named);
+        assertThat(RedisBinary.select(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString()))
                         .version())
                 .startsWith("6.2.");
         program("redis-server", "Redis server v=5.0.7");
         assertThatIOException()
-                .isThrownBy(() -> RedisBinary.choose(environment))
+                .isThrownBy(() -> RedisBinary.select(environment))
                 .withMessageContainingAll("CLOCKWISE_REDIS", "6.2 or newer", "Redis 5.0.7");
     }
 

@@ -121,7 +121,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void passesBytesAndEnds() throws Exception {
+    void forwardsDataAndEof() throws Exception {
         byte[] sent = new byte[5_000_000];
         new SplittableRandom(1).nextBytes(sent);
         try (Socket socket = connect();
@@ -137,7 +137,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void aTargetThatIsGoneIsAResetConnection() throws Exception {
+    void unreachableTargetResetsClient() throws Exception {
         target.close();
         try (Socket socket = connect()) {
             assertReset(socket);
@@ -149,7 +149,7 @@ class FaultProxyTest {
         try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 Socket before = connect()) {
             assertThat(ask(before, "a")).isEqualTo("a");
-            proxy.target(other.getLocalPort());
+            proxy.setTarget(other.getLocalPort());
             try (Socket after = connect();
                     Socket accepted = other.accept()) {
                 send(accepted, "b");
@@ -165,12 +165,12 @@ class FaultProxyTest {
         for (int i = 0; i < 20; i++) {
             try (Socket socket = connect()) {
                 assertThat(ask(socket, "a")).isEqualTo("a");
-                proxy.become(Fault.REFUSING);
+                proxy.setFault(NetworkFault.REFUSING);
                 assertReset(socket);
-                assertThat(proxy.open()).isZero();
+                assertThat(proxy.openConnections()).isZero();
                 assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
             }
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
         }
         assertThat(proxy.port()).isEqualTo(port);
         try (Socket socket = connect()) {
@@ -179,17 +179,17 @@ class FaultProxyTest {
     }
 
     @Test
-    void isDeafAndLosesNothing() throws Exception {
+    void pausedProxyLosesNoData() throws Exception {
         try (Socket before = connect()) {
             ask(before, "a");
-            proxy.become(Fault.DEAF);
+            proxy.setFault(NetworkFault.DEAF);
             send(before, "b");
             try (Socket within = connect()) {
                 send(within, "c");
                 assertSilent(within);
                 assertSilent(before);
                 assertThat(echoed).hasValue(1);
-                proxy.become(Fault.NONE);
+                proxy.setFault(NetworkFault.NONE);
                 assertThat(read(before, 1)).isEqualTo("b");
                 assertThat(read(within, 1)).isEqualTo("c");
             }
@@ -200,7 +200,7 @@ class FaultProxyTest {
     void cutsOneClientOffByItsFirstBytes() throws Exception {
         try (Socket before = connect()) {
             ask(before, "a");
-            proxy.cutOff("a");
+            proxy.isolateClient("a");
             send(before, "x");
             try (Socket within = connect();
                     Socket other = connect()) {
@@ -209,7 +209,7 @@ class FaultProxyTest {
                 ask(other, "a");
                 assertSilent(within);
                 assertThat(echoed).hasValue(3);
-                proxy.become(Fault.NONE);
+                proxy.setFault(NetworkFault.NONE);
                 assertThat(read(before, 1)).isEqualTo("x");
                 assertThat(read(within, 1)).isEqualTo("a");
             }
@@ -217,14 +217,14 @@ class FaultProxyTest {
     }
 
     @Test
-    void swallowsRequestsAndNeverPassesOnThatConnectionAgain() throws Exception {
+    void connectionStaysBrokenAfterDroppingRequests() throws Exception {
         try (Socket quiet = connect();
                 Socket socket = connect()) {
             ask(quiet, "a");
-            proxy.become(Fault.SWALLOWING);
+            proxy.setFault(NetworkFault.SWALLOWING);
             send(socket, "b");
             assertSilent(socket);
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
             send(socket, "c");
             assertSilent(socket);
             assertThat(echoed).hasValue(1);
@@ -233,9 +233,9 @@ class FaultProxyTest {
     }
 
     @Test
-    void isMuteWhileRequestsAreCarriedOut() throws Exception {
+    void muteForwardsRequestsAndDropsReplies() throws Exception {
         try (Socket socket = connect()) {
-            proxy.become(Fault.MUTE);
+            proxy.setFault(NetworkFault.MUTE);
             send(socket, "abc");
             assertSilent(socket);
             assertThat(echoed).hasValue(3);
@@ -243,10 +243,10 @@ class FaultProxyTest {
     }
 
     @Test
-    void closesOneHalf() throws Exception {
+    void halfCloseSendsEofToClient() throws Exception {
         try (Socket socket = connect()) {
             ask(socket, "a");
-            proxy.become(Fault.HALF_CLOSED);
+            proxy.setFault(NetworkFault.HALF_CLOSED);
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             send(socket, "b");
             socket.shutdownOutput();
@@ -260,7 +260,7 @@ class FaultProxyTest {
     void resetsAmidAReply() throws Exception {
         try (Socket socket = connect()) {
             ask(socket, "abc");
-            proxy.become(Fault.resetAfter(5));
+            proxy.setFault(NetworkFault.resetAfter(5));
             send(socket, "0123456789");
             /* A reset may overtake what was sent before it. */
             assertThatIOException()
@@ -277,11 +277,11 @@ class FaultProxyTest {
     @Test
     void stallsAmidAReplyAndLosesNothing() throws Exception {
         try (Socket socket = connect()) {
-            proxy.become(Fault.stallAfter(4));
+            proxy.setFault(NetworkFault.stallAfter(4));
             send(socket, "0123456789");
             assertThat(read(socket, 4)).isEqualTo("0123");
             assertSilent(socket);
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
             assertThat(read(socket, 6)).isEqualTo("456789");
             assertThat(ask(socket, "a")).isEqualTo("a");
         }
@@ -291,23 +291,23 @@ class FaultProxyTest {
     void sendsGarbageOnceInPlaceOfReplies() throws Exception {
         try (Socket socket = connect()) {
             ask(socket, "a");
-            proxy.become(Fault.garbage(bytes("#$%")));
+            proxy.setFault(NetworkFault.garbage(bytes("#$%")));
             assertThat(ask(socket, "abc")).isEqualTo("#$%");
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
             send(socket, "d");
             assertSilent(socket);
         }
     }
 
     @Test
-    void isSlow() throws Exception {
+    void slowFaultDelaysTraffic() throws Exception {
         try (Socket socket = connect()) {
             Duration delay = Duration.ofMillis(50);
-            proxy.become(Fault.slow(delay, 1_000_000));
+            proxy.setFault(NetworkFault.slow(delay, 1_000_000));
             assertThat(timeOf(socket, "abc")).isGreaterThanOrEqualTo(delay.multipliedBy(2));
-            proxy.become(Fault.slow(Duration.ZERO, 100));
+            proxy.setFault(NetworkFault.slow(Duration.ZERO, 100));
             assertThat(timeOf(socket, "0123456789")).isGreaterThanOrEqualTo(Duration.ofMillis(200));
-            proxy.become(Fault.NONE);
+            proxy.setFault(NetworkFault.NONE);
             assertThat(ask(socket, "a")).isEqualTo("a");
         }
     }
@@ -319,7 +319,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void resetsAllThatAreThere() throws Exception {
+    void resetAllResetsOpenConnections() throws Exception {
         try (Socket one = connect();
                 Socket two = connect()) {
             ask(one, "a");
@@ -335,11 +335,13 @@ class FaultProxyTest {
     }
 
     @Test
-    void takesNoFaultOnceItIsClosed() {
+    void rejectsFaultAfterClose() {
         proxy.close();
         proxy.close();
-        assertThatIOException().isThrownBy(() -> proxy.become(Fault.DEAF)).withMessage("the proxy is closed");
-        assertThatThrownBy(() -> Fault.resetAfter(0))
+        assertThatIOException()
+                .isThrownBy(() -> proxy.setFault(NetworkFault.DEAF))
+                .withMessage("the proxy is closed");
+        assertThatThrownBy(() -> NetworkFault.resetAfter(0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("bytes must be 1 or more (was 0)");
     }

@@ -59,19 +59,19 @@ class PeerTest {
 
     @Test
     @SetSystemProperty(key = "clockwise.peers", value = "required")
-    void theSystemPropertyRequires() {
+    void systemPropertyMakesPeersRequired() {
         assertThatThrownBy(Peer.named(ABSENT)::require).isInstanceOf(AssertionError.class);
     }
 
     @Test
     @SetSystemProperty(key = "clockwise.peers", value = "optional")
-    void theSystemPropertyGoesBeforeTheEnvironment() {
+    void systemPropertyOverridesEnvironment() {
         assertThatThrownBy(Peer.named(ABSENT)::require).isInstanceOf(TestAbortedException.class);
     }
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
-    void theEnvironmentRequires() {
+    void environmentVariableMakesPeersRequired() {
         boolean required = "required".equals(System.getenv("CLOCKWISE_PEERS"));
         assertThatThrownBy(Peer.named(ABSENT)::require)
                 .isInstanceOf(required ? AssertionError.class : TestAbortedException.class);
@@ -92,10 +92,10 @@ class PeerTest {
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
-    void aModuleIsAFolder() {
+    void nodeModuleIsFoundAsDirectory() {
         Peer absent = Peer.module(ABSENT);
         assertThat(absent.path()).isEmpty();
-        assertThatThrownBy(absent::require).hasMessageContaining("not among the modules of Node.js: install it");
+        assertThatThrownBy(absent::require).hasMessageContaining("not among the Node.js modules: install it");
     }
 
     private static Path executable(Path directory) throws IOException {

@@ -21,12 +21,12 @@ import org.opentest4j.TestAbortedException;
 @ClearSystemProperty(key = Property.CASES)
 class PropertyTest {
     @Test
-    void everyCaseDrawsOtherNumbers() {
+    void eachCaseGetsDifferentRandomValues() {
         assertThat(drawn("a", 1000)).hasSize(1000).doesNotHaveDuplicates();
     }
 
     @Test
-    void aRunDrawsWhatTheLastOneDrew() {
+    void runsAreReproducible() {
         assertThat(drawn("a", 100)).isEqualTo(drawn("a", 100)).isNotEqualTo(drawn("b", 100));
     }
 
@@ -89,7 +89,7 @@ class PropertyTest {
     }
 
     @Test
-    void aCheckHasCases() {
+    void caseCountMustBePositive() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Property.check("none", 0, random -> {}))
                 .withMessage("cases must be from 1 to 2^31 - 1 (was 0)");

@@ -49,10 +49,10 @@ class RedisServerTest {
     }
 
     @Test
-    void oneThatDoesNotStartSaysWhyAndLeavesNothing() {
+    void failedStartReportsReasonAndCleansUp() {
         assertThatIOException()
                 .isThrownBy(() -> RedisServer.start("--no-such-option", "yes"))
-                .withMessageStartingWith("redis-server ended with 1: ")
+                .withMessageStartingWith("redis-server exited with code 1: ")
                 .withMessageContaining("no-such-option");
         assertThat(ProcessHandle.current()
                         .descendants()
@@ -63,15 +63,15 @@ class RedisServerTest {
     }
 
     @Test
-    void anotherReplyThanExpectedIsAnError() throws Exception {
+    void unexpectedReplyTypeThrows() throws Exception {
         try (RedisServer server = RedisServer.start()) {
             assertError(server, "the reply is \"-ERR unknown command ", "NOSUCH");
-            assertError(server, "the reply is \"$-1\" where one that begins with : was expected", "GET", "absent");
+            assertError(server, "expected a reply that starts with : but got \"$-1\"", "GET", "absent");
             try (TestClient connection = server.connect()) {
                 connection.send("GET", "absent");
                 assertThatIOException()
                         .isThrownBy(connection::readBytes)
-                        .withMessage("the reply is null where bytes were expected");
+                        .withMessage("expected a bulk string but the reply is null");
                 connection.send("QUIT");
                 assertThatIOException().isThrownBy(connection::readBytes).withMessageContaining("+OK");
                 assertThatIOException()

@@ -3,17 +3,17 @@ package dev.clockwise.dialect.hash;
 import dev.clockwise.hash.HashFunction;
 
 /**
- * The hash functions of HAProxy ({@code hash-type}), and the mixing that it calls avalanche. Stateless.
+ * HAProxy's {@code hash-type} functions and its avalanche mixer. Stateless.
  *
- * <p>HAProxy places the points of its consistent hashing by the mixing alone: a point's position is that of a number.
+ * <p>HAProxy also uses the mixer on its own to turn integers into ring points.
  */
 public final class HaproxyHash {
 
     private HaproxyHash() {}
 
     /**
-     * The mixing of HAProxy's {@code full_hash}: Bob Jenkins's one to one function of 32 bits, then a multiplication by
-     * an odd number. One to one; does not leave 0 as it is.
+     * Computes HAProxy's {@code full_hash}: Bob Jenkins's 32-bit integer hash followed by multiplication by an odd
+     * constant. It is a bijection and does not map 0 to 0.
      */
     public static int fullHash(int number) {
         int a = number + 0x7ed55d16 + (number << 12);
@@ -41,20 +41,20 @@ public final class HaproxyHash {
         return hash;
     }
 
-    /** Two registers that turn each other by what they hold. */
+    /** Willy Tarreau's wt6, which uses two registers with data-dependent rotations. */
     static int wt6(byte[] bytes, int offset, int length) {
         int first = 0xa53c965a;
         int second = 0x5ca6953a;
-        int firstTurn = 6;
-        int secondTurn = 18;
+        int firstRotation = 6;
+        int secondRotation = 18;
         for (int i = offset; i < offset + length; i++) {
             int octet = bytes[i] & 0xff;
-            int turned = Integer.rotateLeft(~(second + octet), firstTurn);
-            second = Integer.rotateLeft(~(first ^ octet), secondTurn);
-            first = turned;
-            int turns = ((first >>> 16) ^ second) & 0xffff;
-            firstTurn = turns & 0x1f;
-            secondTurn = turns >>> 11;
+            int rotated = Integer.rotateLeft(~(second + octet), firstRotation);
+            second = Integer.rotateLeft(~(first ^ octet), secondRotation);
+            first = rotated;
+            int rotations = ((first >>> 16) ^ second) & 0xffff;
+            firstRotation = rotations & 0x1f;
+            secondRotation = rotations >>> 11;
         }
         return first ^ second;
     }

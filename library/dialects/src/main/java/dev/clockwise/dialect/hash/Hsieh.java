@@ -1,6 +1,6 @@
 package dev.clockwise.dialect.hash;
 
-/** SuperFastHash (Paul Hsieh, 2004), from 0 rather than from the length. Stateless. */
+/** SuperFastHash (Paul Hsieh, 2004), with an initial value of 0 instead of the length. Stateless. */
 final class Hsieh {
 
     private Hsieh() {}
@@ -8,32 +8,32 @@ final class Hsieh {
     static int hash(byte[] bytes, int offset, int length) {
         int hash = 0;
         int end = offset + length;
-        int at = offset;
-        for (; end - at >= 4; at += 4) {
-            hash += pair(bytes, at);
-            hash = (hash << 16) ^ (pair(bytes, at + 2) << 11) ^ hash;
+        int index = offset;
+        for (; end - index >= 4; index += 4) {
+            hash += readShort(bytes, index);
+            hash = (hash << 16) ^ (readShort(bytes, index + 2) << 11) ^ hash;
             hash += hash >>> 11;
         }
-        return finish(rest(hash, bytes, at, end - at));
+        return finish(mixTail(hash, bytes, index, end - index));
     }
 
-    /** Of the last three bytes the third has a sign; a last byte alone has none. */
-    private static int rest(int before, byte[] bytes, int at, int left) {
-        int hash = before;
-        switch (left) {
+    /** Mixes the last 1 to 3 bytes. The third byte of a 3-byte tail is signed, but a 1-byte tail is unsigned. */
+    private static int mixTail(int state, byte[] bytes, int index, int remaining) {
+        int hash = state;
+        switch (remaining) {
             case 3 -> {
-                hash += pair(bytes, at);
+                hash += readShort(bytes, index);
                 hash ^= hash << 16;
-                hash ^= bytes[at + 2] << 18;
+                hash ^= bytes[index + 2] << 18;
                 hash += hash >>> 11;
             }
             case 2 -> {
-                hash += pair(bytes, at);
+                hash += readShort(bytes, index);
                 hash ^= hash << 11;
                 hash += hash >>> 17;
             }
             case 1 -> {
-                hash += bytes[at] & 0xff;
+                hash += bytes[index] & 0xff;
                 hash ^= hash << 10;
                 hash += hash >>> 1;
             }
@@ -42,8 +42,8 @@ final class Hsieh {
         return hash;
     }
 
-    private static int finish(int before) {
-        int hash = before ^ (before << 3);
+    private static int finish(int state) {
+        int hash = state ^ (state << 3);
         hash += hash >>> 5;
         hash ^= hash << 4;
         hash += hash >>> 17;
@@ -51,7 +51,7 @@ final class Hsieh {
         return hash + (hash >>> 6);
     }
 
-    private static int pair(byte[] bytes, int at) {
-        return LittleEndian.intUpTo(bytes, at, at + 2);
+    private static int readShort(byte[] bytes, int index) {
+        return LittleEndian.intUpTo(bytes, index, index + 2);
     }
 }

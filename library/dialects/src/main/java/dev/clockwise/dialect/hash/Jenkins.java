@@ -3,10 +3,10 @@ package dev.clockwise.dialect.hash;
 /** The hash functions of Bob Jenkins: one-at-a-time (Dr. Dobb's Journal, 1997) and lookup3 (2006). Stateless. */
 final class Jenkins {
 
-    /** By how much lookup3 rotates in each step of a block, and in each step at the end. */
-    private static final int[] BLOCK_TURNS = {4, 6, 8, 16, 19, 4};
+    /** The rotation distances of lookup3's {@code mix} macro and, below, its {@code final} macro. */
+    private static final int[] MIX_ROTATIONS = {4, 6, 8, 16, 19, 4};
 
-    private static final int[] LAST_TURNS = {14, 11, 25, 16, 4, 14, 24};
+    private static final int[] FINAL_ROTATIONS = {14, 11, 25, 16, 4, 14, 24};
 
     private Jenkins() {}
 
@@ -18,7 +18,7 @@ final class Jenkins {
         return oneAtATime(bytes, offset, length, 0xff);
     }
 
-    /** One-at-a-time over bytes that are widened with their sign and then masked. */
+    /** Computes one-at-a-time. Each byte is sign-extended and then masked, so a mask of 0xff makes it unsigned. */
     private static int oneAtATime(byte[] bytes, int offset, int length, int mask) {
         int hash = 0;
         for (int i = offset; i < offset + length; i++) {
@@ -48,24 +48,24 @@ final class Jenkins {
             return c;
         }
         int end = offset + length;
-        int at = offset;
-        for (; end - at > 12; at += 12) {
-            a += LittleEndian.intAt(bytes, at);
-            b += LittleEndian.intAt(bytes, at + 4);
-            c += LittleEndian.intAt(bytes, at + 8);
-            for (int turn : BLOCK_TURNS) {
-                int mixed = (a - c) ^ Integer.rotateLeft(c, turn);
+        int index = offset;
+        for (; end - index > 12; index += 12) {
+            a += LittleEndian.intAt(bytes, index);
+            b += LittleEndian.intAt(bytes, index + 4);
+            c += LittleEndian.intAt(bytes, index + 8);
+            for (int rotation : MIX_ROTATIONS) {
+                int mixed = (a - c) ^ Integer.rotateLeft(c, rotation);
                 int sum = c + b;
                 a = b;
                 b = sum;
                 c = mixed;
             }
         }
-        a += LittleEndian.intUpTo(bytes, at, end);
-        b += LittleEndian.intUpTo(bytes, at + 4, end);
-        c += LittleEndian.intUpTo(bytes, at + 8, end);
-        for (int turn : LAST_TURNS) {
-            int mixed = (c ^ b) - Integer.rotateLeft(b, turn);
+        a += LittleEndian.intUpTo(bytes, index, end);
+        b += LittleEndian.intUpTo(bytes, index + 4, end);
+        c += LittleEndian.intUpTo(bytes, index + 8, end);
+        for (int rotation : FINAL_ROTATIONS) {
+            int mixed = (c ^ b) - Integer.rotateLeft(b, rotation);
             c = a;
             a = b;
             b = mixed;

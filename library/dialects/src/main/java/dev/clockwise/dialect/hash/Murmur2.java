@@ -1,6 +1,6 @@
 package dev.clockwise.dialect.hash;
 
-/** MurmurHash2 (Austin Appleby, 2008) of 32 bits, and its MurmurHash64A. Stateless; allocates nothing. */
+/** The 32-bit MurmurHash2 and MurmurHash64A (Austin Appleby, 2008). Stateless and allocation-free. */
 final class Murmur2 {
 
     private static final int FACTOR_32 = 0x5bd1e995;
@@ -8,16 +8,16 @@ final class Murmur2 {
 
     private Murmur2() {}
 
-    /** MurmurHash64A of a range of bytes. O(length). */
+    /** Computes MurmurHash64A of a byte range. */
     public static long hash64A(byte[] bytes, int offset, int length, long seed) {
         long hash = start(seed, length);
         int end = offset + length;
-        int at = offset;
-        for (; end - at >= 8; at += 8) {
-            hash = add(hash, LittleEndian.longAt(bytes, at));
+        int index = offset;
+        for (; end - index >= 8; index += 8) {
+            hash = mix(hash, LittleEndian.longAt(bytes, index));
         }
-        if (at < end) {
-            hash = (hash ^ LittleEndian.longUpTo(bytes, at, end)) * FACTOR_64;
+        if (index < end) {
+            hash = (hash ^ LittleEndian.longUpTo(bytes, index, end)) * FACTOR_64;
         }
         return finish(hash);
     }
@@ -26,7 +26,7 @@ final class Murmur2 {
         return seed ^ (length * FACTOR_64);
     }
 
-    private static long add(long hash, long word) {
+    private static long mix(long hash, long word) {
         long product = word * FACTOR_64;
         return (hash ^ ((product ^ (product >>> 47)) * FACTOR_64)) * FACTOR_64;
     }
@@ -36,17 +36,17 @@ final class Murmur2 {
         return product ^ (product >>> 47);
     }
 
-    /** MurmurHash2 of a range of bytes. */
+    /** Computes the 32-bit MurmurHash2 of a byte range. */
     static int hash32(byte[] bytes, int offset, int length, int seed) {
         int hash = seed ^ length;
         int end = offset + length;
-        int at = offset;
-        for (; end - at >= 4; at += 4) {
-            int product = LittleEndian.intAt(bytes, at) * FACTOR_32;
+        int index = offset;
+        for (; end - index >= 4; index += 4) {
+            int product = LittleEndian.intAt(bytes, index) * FACTOR_32;
             hash = (hash * FACTOR_32) ^ ((product ^ (product >>> 24)) * FACTOR_32);
         }
-        if (at < end) {
-            hash = (hash ^ LittleEndian.intUpTo(bytes, at, end)) * FACTOR_32;
+        if (index < end) {
+            hash = (hash ^ LittleEndian.intUpTo(bytes, index, end)) * FACTOR_32;
         }
         hash = (hash ^ (hash >>> 13)) * FACTOR_32;
         return hash ^ (hash >>> 15);

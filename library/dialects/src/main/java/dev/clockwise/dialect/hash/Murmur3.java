@@ -1,6 +1,8 @@
 package dev.clockwise.dialect.hash;
 
-/** Variants of MurmurHash3 (Austin Appleby, 2011): seeds, texts and Cassandra's reading of last bytes. Stateless. */
+/**
+ * Variants of MurmurHash3 (Austin Appleby, 2011) with different seeds, string encodings and tail handling. Stateless.
+ */
 final class Murmur3 {
 
     private static final long FACTOR_1 = 0x87c37b91114253d5L;
@@ -9,14 +11,14 @@ final class Murmur3 {
     private Murmur3() {}
 
     static int lengthSeed(byte[] bytes, int offset, int length) {
-        int hash = addAll(0xdeadbeef * length, bytes, offset, offset + length);
+        int hash = mixAll(0xdeadbeef * length, bytes, offset, offset + length);
         return finish(hash, length);
     }
 
-    /** Over the length, as 4 bytes, big-endian, and the bytes; then without its sign, where -2^31 becomes 0. */
+    /** Hashes a 4-byte big-endian length followed by the bytes, and returns the absolute value (0 for -2^31). */
     static int lengthPrefix(byte[] bytes, int offset, int length) {
-        int hash = add(0x01000193, Integer.reverseBytes(length));
-        hash = finish(addAll(hash, bytes, offset, offset + length), length + 4);
+        int hash = mix(0x01000193, Integer.reverseBytes(length));
+        hash = finish(mixAll(hash, bytes, offset, offset + length), length + 4);
         return (hash < 0 ? -hash : hash) & 0x7fffffff;
     }
 
@@ -37,23 +39,23 @@ final class Murmur3 {
         for (int i = 0; i < length; i++) {
             word |= (units[i] & 0xff) << (8 * (i & 3));
             if ((i & 3) == 3) {
-                hash = add(hash, word);
+                hash = mix(hash, word);
                 word = 0;
             }
         }
         return finish(hash ^ scramble(word), length);
     }
 
-    private static int addAll(int before, byte[] bytes, int offset, int end) {
-        int hash = before;
-        int at = offset;
-        for (; end - at >= 4; at += 4) {
-            hash = add(hash, LittleEndian.intAt(bytes, at));
+    private static int mixAll(int state, byte[] bytes, int offset, int end) {
+        int hash = state;
+        int index = offset;
+        for (; end - index >= 4; index += 4) {
+            hash = mix(hash, LittleEndian.intAt(bytes, index));
         }
-        return hash ^ scramble(LittleEndian.intUpTo(bytes, at, end));
+        return hash ^ scramble(LittleEndian.intUpTo(bytes, index, end));
     }
 
-    private static int add(int hash, int word) {
+    private static int mix(int hash, int word) {
         return Integer.rotateLeft(hash ^ scramble(word), 13) * 5 + 0xe6546b64;
     }
 
@@ -61,40 +63,40 @@ final class Murmur3 {
         return Integer.rotateLeft(word * 0xcc9e2d51, 15) * 0x1b873593;
     }
 
-    private static int finish(int before, int length) {
-        return finish(before ^ length);
+    private static int finish(int state, int length) {
+        return finish(state ^ length);
     }
 
-    /** The last mixing of 32 bits. */
-    static int finish(int before) {
-        int hash = (before ^ (before >>> 16)) * 0x85ebca6b;
+    /** The 32-bit finalizer, {@code fmix32}. */
+    static int finish(int state) {
+        int hash = (state ^ (state >>> 16)) * 0x85ebca6b;
         hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;
         return hash ^ (hash >>> 16);
     }
 
     /**
-     * The token of Cassandra's Murmur3Partitioner: the first half of MurmurHash3 x64, where bytes beyond the last whole
-     * 16 have a sign. The least number is the token of no bytes alone: a hash that is the least becomes the greatest.
+     * Computes the token of Cassandra's Murmur3Partitioner: h1 of MurmurHash3 x64 with sign-extended tail bytes.
+     * {@code Long.MIN_VALUE} is reserved for empty input, so a hash with that value becomes {@code Long.MAX_VALUE}.
      */
     static long cassandra(byte[] bytes, int offset, int length) {
         if (length == 0) {
             return Long.MIN_VALUE;
         }
-        long first = 0;
-        long second = 0;
+        long h1 = 0;
+        long h2 = 0;
         int end = offset + length;
-        int at = offset;
-        for (; end - at >= 16; at += 16) {
-            first ^= scrambleFirst(LittleEndian.longAt(bytes, at));
-            first = (Long.rotateLeft(first, 27) + second) * 5 + 0x52dce729;
-            second ^= scrambleSecond(LittleEndian.longAt(bytes, at + 8));
-            second = (Long.rotateLeft(second, 31) + first) * 5 + 0x38495ab5;
+        int index = offset;
+        for (; end - index >= 16; index += 16) {
+            h1 ^= scrambleFirst(LittleEndian.longAt(bytes, index));
+            h1 = (Long.rotateLeft(h1, 27) + h2) * 5 + 0x52dce729;
+            h2 ^= scrambleSecond(LittleEndian.longAt(bytes, index + 8));
+            h2 = (Long.rotateLeft(h2, 31) + h1) * 5 + 0x38495ab5;
         }
-        first ^= scrambleFirst(LittleEndian.signedUpTo(bytes, at, end)) ^ length;
-        second ^= scrambleSecond(LittleEndian.signedUpTo(bytes, at + 8, end)) ^ length;
-        first += second;
-        second += first;
-        long token = finish(first) + finish(second);
+        h1 ^= scrambleFirst(LittleEndian.signedUpTo(bytes, index, end)) ^ length;
+        h2 ^= scrambleSecond(LittleEndian.signedUpTo(bytes, index + 8, end)) ^ length;
+        h1 += h2;
+        h2 += h1;
+        long token = finish(h1) + finish(h2);
         return token == Long.MIN_VALUE ? Long.MAX_VALUE : token;
     }
 
@@ -106,9 +108,9 @@ final class Murmur3 {
         return Long.rotateLeft(word * FACTOR_2, 33) * FACTOR_1;
     }
 
-    /** The last mixing of 64 bits. */
-    static long finish(long before) {
-        long hash = (before ^ (before >>> 33)) * 0xff51afd7ed558ccdL;
+    /** The 64-bit finalizer, {@code fmix64}. */
+    static long finish(long state) {
+        long hash = (state ^ (state >>> 33)) * 0xff51afd7ed558ccdL;
         hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return hash ^ (hash >>> 33);
     }

@@ -1,29 +1,29 @@
 package dev.clockwise.dialect.hash;
 
 /**
- * The UTF-16 units of a text in UTF-8, in a buffer of the calling thread, so that hashing them allocates nothing once
- * the thread's buffer has grown to its keys.
+ * Decodes UTF-8 keys to UTF-16 in a reusable thread-local buffer, so that hashing them does not allocate once the
+ * buffer is large enough.
  *
- * <p>The units are those of {@code new String(bytes, UTF_8)}: where the bytes are not UTF-8, each longest beginning of
- * a character, each surrogate and each other byte becomes U+FFFD. A thread keeps at most {@value #MAX_KEPT} units;
- * longer keys get a buffer of their own. Thread-safe; the buffer is valid until the thread's next call.
+ * <p>The result matches {@code new String(bytes, UTF_8)}: each truncated sequence, encoded surrogate or other invalid
+ * byte becomes U+FFFD. A thread retains at most {@value #MAX_RETAINED_CHARS} chars; longer keys get a new buffer.
+ * Thread-safe; a result is valid until the same thread's next call.
  */
 final class Utf16 {
 
-    private static final int MAX_KEPT = 32 << 10;
-    private static final char MALFORMED = '\ufffd';
-    private static final ThreadLocal<Utf16> OF_THREAD = ThreadLocal.withInitial(() -> new Utf16(256));
+    private static final int MAX_RETAINED_CHARS = 32 << 10;
+    private static final char REPLACEMENT_CHARACTER = '\ufffd';
+    private static final ThreadLocal<Utf16> THREAD_LOCAL = ThreadLocal.withInitial(() -> new Utf16(256));
 
     private char[] units;
     private int length;
 
-    private Utf16(int room) {
-        this.units = new char[room];
+    private Utf16(int capacity) {
+        this.units = new char[capacity];
     }
 
-    /** The units of a range of bytes. O(length). */
+    /** Decodes a byte range. */
     static Utf16 of(byte[] bytes, int offset, int length) {
-        Utf16 text = length > MAX_KEPT ? new Utf16(length) : OF_THREAD.get();
+        Utf16 text = length > MAX_RETAINED_CHARS ? new Utf16(length) : THREAD_LOCAL.get();
         if (text.units.length < length) {
             text.units = new char[length];
         }
@@ -31,17 +31,20 @@ final class Utf16 {
         return text;
     }
 
-    /** The array that starts with the units; it may be longer than {@link #length()}. */
+    /** Returns the backing array. Only the first {@link #length()} code units are valid. */
     char[] units() {
         return units;
     }
 
-    /** How many units the text has. */
+    /** Returns the number of code units. */
     int length() {
         return length;
     }
 
-    /** Leaves one unit for each code point: the one that has its lower ten bits, if there are two. */
+    /**
+     * Removes high surrogates, leaving one unit per code point. The low surrogate retains the code point's low ten
+     * bits.
+     */
     void dropHighSurrogates() {
         int kept = 0;
         for (int i = 0; i < length; i++) {
@@ -55,46 +58,49 @@ final class Utf16 {
     private void decode(byte[] bytes, int offset, int end) {
         char[] out = units;
         int n = 0;
-        int at = offset;
-        while (at < end) {
-            int lead = bytes[at++] & 0xff;
+        int index = offset;
+        while (index < end) {
+            int lead = bytes[index++] & 0xff;
             if (lead < 0x80) {
                 out[n++] = (char) lead;
                 continue;
             }
-            int following = following(lead);
-            int point = lead & (0x3f >> following);
-            int left = following;
-            while (left > 0 && at < end && continues(lead, left == following, bytes[at])) {
-                point = (point << 6) | (bytes[at++] & 0x3f);
-                left--;
+            int expected = continuationCount(lead);
+            int codePoint = lead & (0x3f >> expected);
+            int remaining = expected;
+            while (remaining > 0 && index < end && isValidContinuation(lead, remaining == expected, bytes[index])) {
+                codePoint = (codePoint << 6) | (bytes[index++] & 0x3f);
+                remaining--;
             }
-            boolean surrogate = point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
-            if (following == 0 || left > 0 || surrogate) {
-                out[n++] = MALFORMED;
-            } else if (point < Character.MIN_SUPPLEMENTARY_CODE_POINT) {
-                out[n++] = (char) point;
+            boolean surrogate = codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+            if (expected == 0 || remaining > 0 || surrogate) {
+                out[n++] = REPLACEMENT_CHARACTER;
+            } else if (codePoint < Character.MIN_SUPPLEMENTARY_CODE_POINT) {
+                out[n++] = (char) codePoint;
             } else {
-                out[n++] = Character.highSurrogate(point);
-                out[n++] = Character.lowSurrogate(point);
+                out[n++] = Character.highSurrogate(codePoint);
+                out[n++] = Character.lowSurrogate(codePoint);
             }
         }
         length = n;
     }
 
-    /** How many bytes follow the first of a character; 0 where no character of several bytes starts with it. */
-    private static int following(int lead) {
+    /** Returns the number of continuation bytes after a lead byte, or 0 if it cannot start a multi-byte sequence. */
+    private static int continuationCount(int lead) {
         if (lead < 0xc2 || lead > 0xf4) {
             return 0;
         }
         return lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : 3;
     }
 
-    /** Whether a byte can go on: the second may not make a character that has a shorter form or is beyond the last. */
-    private static boolean continues(int lead, boolean second, byte next) {
+    /**
+     * Returns whether a continuation byte is valid. The second byte is further restricted to exclude overlong and
+     * out-of-range encodings.
+     */
+    private static boolean isValidContinuation(int lead, boolean isSecondByte, byte next) {
         int octet = next & 0xff;
-        int least = !second ? 0x80 : lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
-        int greatest = second && lead == 0xf4 ? 0x8f : 0xbf;
-        return octet >= least && octet <= greatest;
+        int min = !isSecondByte ? 0x80 : lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
+        int max = isSecondByte && lead == 0xf4 ? 0x8f : 0xbf;
+        return octet >= min && octet <= max;
     }
 }

@@ -1,29 +1,29 @@
 package dev.clockwise.dialect.hash;
 
 /**
- * Hash functions over the UTF-16 units of a text, as programs in Java and JavaScript compute them. Stateless.
+ * Hash functions over UTF-16 code units, as computed by Java and JavaScript programs. Stateless.
  *
- * <p>The bytes are read as {@link Utf16} reads them. Where a program computes in 64 bits and keeps the lower 32, so
- * does the function here, unless 32 bits give the same.
+ * <p>Keys are decoded with {@link Utf16}. If the original computes in 64 bits and truncates to 32, these functions use
+ * 32-bit arithmetic only if it gives the same result.
  */
 final class Utf16Hash {
 
     private Utf16Hash() {}
 
     static int fnv1x32(byte[] bytes, int offset, int length) {
-        return fnv1(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_32, Variants.FNV_PRIME_32);
+        return fnv1(Utf16.of(bytes, offset, length), HashVariants.FNV_BASIS_32, HashVariants.FNV_PRIME_32);
     }
 
     static int fnv1ax32(byte[] bytes, int offset, int length) {
-        return fnv1a(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_32, Variants.FNV_PRIME_32);
+        return fnv1a(Utf16.of(bytes, offset, length), HashVariants.FNV_BASIS_32, HashVariants.FNV_PRIME_32);
     }
 
     static int fnv1x64Low32(byte[] bytes, int offset, int length) {
-        return fnv1(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_LOW32, Variants.FNV_PRIME_LOW32);
+        return fnv1(Utf16.of(bytes, offset, length), HashVariants.FNV_BASIS_LOW32, HashVariants.FNV_PRIME_LOW32);
     }
 
     static int fnv1ax64Low32(byte[] bytes, int offset, int length) {
-        return fnv1a(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_LOW32, Variants.FNV_PRIME_LOW32);
+        return fnv1a(Utf16.of(bytes, offset, length), HashVariants.FNV_BASIS_LOW32, HashVariants.FNV_PRIME_LOW32);
     }
 
     private static int fnv1(Utf16 text, int basis, int prime) {
@@ -54,7 +54,7 @@ final class Utf16Hash {
         return hash;
     }
 
-    /** Of -2^31 it is 2^31, to be read as an unsigned number. */
+    /** Returns the absolute value as an unsigned int, so -2^31 maps to 2^31. */
     static int javaHashCodeAbs(byte[] bytes, int offset, int length) {
         int hash = javaHashCode(bytes, offset, length);
         return hash < 0 ? -hash : hash;
@@ -65,7 +65,7 @@ final class Utf16Hash {
         return hash ^ (hash >>> 16);
     }
 
-    /** Each step clears the upper 4 of 32 bits. */
+    /** The ELF hash. Each step clears the top 4 bits, so the result has 28 bits. */
     static int elf(byte[] bytes, int offset, int length) {
         Utf16 text = Utf16.of(bytes, offset, length);
         char[] units = text.units();
@@ -90,7 +90,7 @@ final class Utf16Hash {
         return hash & 0x7fffffff;
     }
 
-    /** In 64 bits, with a sign: the shift to the right brings down what 32 bits would have lost. */
+    /** The Lua hash. It needs signed 64-bit arithmetic, because the right shift moves high bits into the low 32. */
     static int lua(byte[] bytes, int offset, int length) {
         Utf16 text = Utf16.of(bytes, offset, length);
         char[] units = text.units();

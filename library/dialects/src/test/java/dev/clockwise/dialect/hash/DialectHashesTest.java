@@ -59,7 +59,7 @@ class DialectHashesTest extends HashFunctionContract {
         "java_hash_code_abs, polygenelubricants,                  80000000",
         "md5_abs,    '',                                          2be2732670ff4dfb167ff6671307bd82"
     })
-    void publishedVectors(String name, String text, String hex) {
+    void matchesPublishedVectors(String name, String text, String hex) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         HashFunction function = named(name);
         assertThat(HexFormat.of().formatHex(function.digest(bytes, 0, bytes.length)))
@@ -84,7 +84,7 @@ class DialectHashesTest extends HashFunctionContract {
 
     /** Keys whose hash has the least number of its width, which has no absolute value, found by going backwards. */
     @Test
-    void theLeastNumberBecomesAnother() {
+    void minimumHashValueIsRemapped() {
         byte[] hazelcast = HexFormat.of().parseHex("117d1cf8");
         assertThat(DialectHashes.MURMUR3_31_LENGTH_PREFIX.number(hazelcast, 0, 4))
                 .isZero();
@@ -101,7 +101,7 @@ class DialectHashesTest extends HashFunctionContract {
         "Four score and seven years ago, 0,          17770551",
         "Four score and seven years ago, 1,          cd628161"
     })
-    void lookup3OfAnySeed(String text, long seed, String hex) {
+    void lookup3SupportsAnySeed(String text, long seed, String hex) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(Integer.toHexString(Jenkins.lookup3(bytes, 0, bytes.length, (int) seed)))
                 .isEqualTo(hex);

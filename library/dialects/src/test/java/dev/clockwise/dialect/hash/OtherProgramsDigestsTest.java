@@ -76,7 +76,7 @@ class OtherProgramsDigestsTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void asTheProgramSays(Row row) {
+    void digestsMatchRecordedValues(Row row) {
         List<String> keys = lines("keys.txt").toList();
         ByteBuffer numbers = ByteBuffer.wrap(Base64.getDecoder().decode(row.numbers()));
         List<String> different = new ArrayList<>();
@@ -93,7 +93,7 @@ class OtherProgramsDigestsTest {
     }
 
     @Test
-    void tokensOfBinaryKeys() {
+    void binaryKeyTokensMatchRecordedValues() {
         List<String> rows = lines("cassandra-tokens.tsv").toList();
         assertThat(rows).hasSize(120).allSatisfy(row -> {
             String[] fields = row.split("\t", -1);
@@ -105,7 +105,7 @@ class OtherProgramsDigestsTest {
 
     /** Published vectors and other libraries hold these. */
     @Test
-    void whichFunctionsHaveNoRow() {
+    void onlyListedFunctionsLackRecordedDigests() {
         Set<HashFunction> without = new HashSet<>(DialectHashes.all());
         rows().forEach(row -> without.remove(row.function()));
         Set<String> names = new TreeSet<>();

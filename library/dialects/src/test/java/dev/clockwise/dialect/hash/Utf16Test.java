@@ -21,7 +21,7 @@ class Utf16Test {
     }
 
     @Test
-    void bytesAtTheEdges() {
+    void matchesJdkForBoundaryBytes() {
         Property.check("bytes at the edges are read as the JDK reads them", 200_000, random -> {
             byte[] bytes = new byte[random.nextInt(9)];
             for (int i = 0; i < bytes.length; i++) {
@@ -34,7 +34,7 @@ class Utf16Test {
     }
 
     @Test
-    void everyCodePoint() {
+    void matchesJdkForEveryCodePoint() {
         String all = everything();
         byte[] bytes = all.getBytes(StandardCharsets.UTF_8);
         assertThat(read(bytes, 0, bytes.length)).isEqualTo(all);
@@ -59,7 +59,7 @@ class Utf16Test {
 
     /** A longer text than a thread keeps a buffer for, between short ones. */
     @Test
-    void longTexts() {
+    void matchesJdkForLongText() {
         String text = "ключ😀".repeat(10_000);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(read(bytes, 0, 300)).isEqualTo(new String(bytes, 0, 300, StandardCharsets.UTF_8));

@@ -4,7 +4,9 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.BucketJumpRule;
 import java.util.Optional;
 
-/** The type jump with the option {@code buckets}: nodes name their buckets. */
+/**
+ * Reads and writes the {@code jump} placement with the {@code buckets} option, in which each node lists its buckets.
+ */
 final class BucketJumpFormat extends PlacementFormat<BucketJumpRule> {
 
     BucketJumpFormat() {

@@ -23,14 +23,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Any other ring, as data. */
+/**
+ * Reads and writes the {@code custom-ring} placement, a hash ring whose hashing, labels and lookup rules are all
+ * configurable.
+ */
 final class CustomRingFormat extends PlacementFormat<RingRule> {
 
     private static final String GIVEN = "given";
     private static final String SIGNED = "signed";
     private static final List<String> POSITIONS = List.of("unsigned", SIGNED);
 
-    /** How weights become numbers of points, exactly or as other systems work it out, by its word. */
+    /** The rules for converting weights to point counts, keyed by the value of the {@code count} option. */
     private static final Map<String, PointCount> COUNTS = Stream.<PointCount>concat(
                     Arrays.stream(WeightCount.values()), Arrays.stream(RoundedPointCount.values()))
             .collect(Collectors.toMap(PointCount::toString, count -> count, (a, b) -> a, LinkedHashMap::new));
@@ -67,7 +70,7 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     @Override
     RingRule read(OptionReader options) {
         Space space = options.space();
-        RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabelled(options, space);
+        RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabeled(options, space);
         PositionHash keys = options.withTagPrefixes(readKeyHash(options, ring.keyHash()))
                 .withTag(options.tag())
                 .withPrefix(options.text("keyPrefix", ""));
@@ -81,11 +84,11 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     }
 
     private static RingRule readGiven(OptionReader options, Space space) {
-        refuseUnused(options);
+        rejectUnusedOptions(options);
         return readHash(options, space).withGivenPoints();
     }
 
-    private static RingRule readLabelled(OptionReader options, Space space) {
+    private static RingRule readLabeled(OptionReader options, Space space) {
         options.require("hash");
         LabelTemplate label = readLabel(options);
         RingRule ring = readHash(options, space)
@@ -94,7 +97,7 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
         return options.check("points", () -> ring.withLabel(label));
     }
 
-    /** One template, or a list of alternatives. */
+    /** Reads the {@code label} option: a single template or a list of alternatives. */
     private static LabelTemplate readLabel(OptionReader options) {
         Value label = options.require("label");
         if (label instanceof Mapping) {
@@ -130,11 +133,11 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
                 return false;
             }
         }
-        throw points.isNot("points", "an integer or " + GIVEN, ": write how many points a weight of 1 has");
+        throw points.isNot("points", "an integer or " + GIVEN, ": specify the number of points per unit of weight");
     }
 
-    /** Refuses options that could not do anything where points are given. */
-    private static void refuseUnused(OptionReader options) {
+    /** Rejects options that have no effect if nodes list their points explicitly. */
+    private static void rejectUnusedOptions(OptionReader options) {
         List<String> unused = options.has("keyHash")
                 ? List.of("label", "pointsPerLabel", "count", "hash", "cut")
                 : List.of("label", "pointsPerLabel", "count");
@@ -142,19 +145,19 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
             Value value = options.find(name);
             if (value != null) {
                 throw value.place()
-                        .error(name + " must be left out where points are given, as it would do nothing (was "
-                                + value.shown() + "): remove it");
+                        .error(name + " has no effect if points are given explicitly (was " + value.shown()
+                                + "): remove it");
             }
         }
     }
 
-    /** The ring with its hash, and with the number of points that one label gives. */
+    /** Creates a ring rule from the {@code hash}, {@code cut} and {@code pointsPerLabel} options. */
     private static RingRule readHash(OptionReader options, Space space) {
         HashFunction function = options.function("hash", HashFunction.XXH3_64);
         DigestCut cut = options.cut("cut", function);
-        int room = (function.digestBytes() - cut.offset()) / cut.bytes();
+        int maxPointsPerLabel = (function.digestBytes() - cut.offset()) / cut.bytes();
         return RingRule.of(PositionHash.of(function, cut, space))
-                .withPointsPerLabel(options.integer("pointsPerLabel", 1, room, 1));
+                .withPointsPerLabel(options.integer("pointsPerLabel", 1, maxPointsPerLabel, 1));
     }
 
     private static PositionHash readKeyHash(OptionReader options, PositionHash labels) {

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A dialect: its name in the field {@value #FIELD}, where other placements have a type, and its parameters.
+ * Reads and writes a dialect (another system's placement rule) and its parameters. A dialect is selected by the
+ * {@value #FIELD} field instead of {@code type}.
  */
 final class DialectFormat extends PlacementFormat<DialectRule> {
 
@@ -34,7 +35,10 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
         return FIELD;
     }
 
-    /** Tokens where they are points of a ring, slots where they are numbers of partitions. */
+    /**
+     * Returns the tokens field for ring dialects, the slots field for partitioned dialects, or empty if nodes list no
+     * points.
+     */
     @Override
     Optional<PointField> pointField() {
         DialectRule rule = dialect.rule();
@@ -42,7 +46,7 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
             return Optional.empty();
         }
         return rule.resolve(Topology.of()) instanceof RingRule ring && ring.hasGivenPoints()
-                ? Optional.of(new NumberField(ring.keyHash(), "a placement of dialect " + dialect.name()))
+                ? Optional.of(new DecimalTokenField(ring.keyHash(), "a placement of dialect " + dialect.name()))
                 : Optional.of(RangeField.SLOTS);
     }
 
@@ -70,9 +74,9 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
     @Override
     void write(DialectRule rule, OptionWriter options) {
         rule.chosen().forEach((name, value) -> {
-            boolean number = dialect.parameters().stream()
+            boolean isNumber = dialect.parameters().stream()
                     .anyMatch(parameter -> parameter.name().equals(name) && parameter.isNumber());
-            if (number) {
+            if (isNumber) {
                 options.integer(name, Integer.parseInt(value));
             } else {
                 options.text(name, value);

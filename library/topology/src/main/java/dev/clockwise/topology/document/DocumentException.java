@@ -1,64 +1,64 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document that cannot be read or written, reported in one line: {@code name:line:column: what is wrong, the value, the
- * limit, the remedy}. Where no line is to blame (a missing file, say), the line and column are left out.
+ * Thrown when a document cannot be read or written. The message has the form {@code name:line:column: problem}. Line
+ * and column are omitted if the problem has no location, as with a missing file.
  *
- * <p>The message never holds a line break or a control character, whatever the document holds. Immutable.
+ * <p>The message never contains line breaks or control characters, regardless of the document's content. Immutable.
  */
 public class DocumentException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1;
 
-    private static final int LONGEST_PROBLEM = 320;
+    private static final int MAX_PROBLEM_LENGTH = 320;
 
     private final String document;
     private final int line;
     private final int column;
     private final String problem;
 
-    /** A problem of the whole document. */
+    /** Creates an exception without a location. */
     public DocumentException(String document, String problem) {
         this(document, problem, null);
     }
 
-    /** A problem of the whole document, with what brought it about. */
+    /** Creates an exception with a cause and without a location. */
     public DocumentException(String document, String problem, @Nullable Throwable cause) {
         this(document, 0, 0, problem, cause);
     }
 
-    /** A problem at a line and column, both from 1. */
+    /** Creates an exception at a 1-based line and column. */
     DocumentException(String document, int line, int column, String problem, @Nullable Throwable cause) {
         super(
-                Wording.plain(document) + (line == 0 ? "" : ":" + line + ":" + column) + ": "
-                        + Wording.message(problem, LONGEST_PROBLEM),
+                Formatting.escape(document) + (line == 0 ? "" : ":" + line + ":" + column) + ": "
+                        + Formatting.message(problem, MAX_PROBLEM_LENGTH),
                 cause);
         this.document = document;
         this.line = line;
         this.column = column;
-        this.problem = Wording.message(problem, LONGEST_PROBLEM);
+        this.problem = Formatting.message(problem, MAX_PROBLEM_LENGTH);
     }
 
-    /** The name of the document, as it was given. */
+    /** Returns the document name, as supplied by the caller. */
     public String document() {
         return document;
     }
 
-    /** What is wrong, without the place. */
+    /** Returns the description of the problem, without its location. */
     public String problem() {
         return problem;
     }
 
-    /** The line at fault, from 1; empty where none is. */
+    /** Returns the 1-based line number, or empty if the problem has no location. */
     public OptionalInt line() {
         return line == 0 ? OptionalInt.empty() : OptionalInt.of(line);
     }
 
-    /** The column at fault, in characters from 1; empty where no line is at fault. */
+    /** Returns the 1-based column in characters, or empty if the problem has no location. */
     public OptionalInt column() {
         return line == 0 ? OptionalInt.empty() : OptionalInt.of(column);
     }

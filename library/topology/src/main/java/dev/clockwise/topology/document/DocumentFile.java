@@ -9,23 +9,23 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads files whose contents are documents, within {@link TopologyDocument#MAX_BYTES}. Thread-safe. */
+/** Reads document files of up to {@link TopologyDocument#MAX_BYTES} bytes. Thread-safe. */
 public final class DocumentFile {
 
     private DocumentFile() {}
 
     /**
-     * The bytes of a file.
+     * Reads all bytes of a file.
      *
-     * @throws DocumentException if it is missing, a directory, too large, or cannot be read; reported in one line
+     * @throws DocumentException if the file is missing, a directory, too large or unreadable
      */
     public static byte[] read(Path file) {
         String name = file.toString();
         if (name.isEmpty()) {
-            throw new DocumentException("the name of a file", "must not be empty: name one");
+            throw new DocumentException("the file name", "must not be empty: specify a file");
         }
         if (Files.isDirectory(file)) {
-            throw new DocumentException(name, "must be a file (was a directory): name a file in it");
+            throw new DocumentException(name, "must be a file (was a directory): specify a file in it");
         }
         try (InputStream in = Files.newInputStream(file)) {
             if (Files.isRegularFile(file) && Files.size(file) > TopologyDocument.MAX_BYTES) {
@@ -38,9 +38,9 @@ public final class DocumentFile {
     }
 
     /**
-     * The bytes of a stream, which stays open.
+     * Reads all bytes of a stream without closing it.
      *
-     * @throws DocumentException if there are too many, or they cannot be read
+     * @throws DocumentException if the stream is too long or cannot be read
      */
     public static byte[] read(InputStream in, String name) {
         try {
@@ -55,21 +55,21 @@ public final class DocumentFile {
     }
 
     /**
-     * The text in the bytes of a document, unpacked and decoded, with {@code \n} as its only line end.
+     * Decompresses and decodes a document, normalizing line endings to {@code \n}.
      *
-     * @throws DocumentException if they are too large or damaged
+     * @throws DocumentException if the document is too large or corrupt
      */
     public static String text(byte[] bytes, String name) {
         return DocumentText.decode(bytes, name);
     }
 
-    /** What went wrong with a file, for people, without its path. */
+    /** Returns a human-readable description of an I/O failure, without the file's path. */
     public static String reason(IOException problem) {
         if (problem instanceof NoSuchFileException) {
             return "no such file: check the path";
         }
         if (problem instanceof AccessDeniedException) {
-            return "permission denied: check the rights of the file and its directory";
+            return "permission denied: check the permissions of the file and its directory";
         }
         if (problem instanceof FileSystemLoopException) {
             return "symbolic links form a loop: fix them";

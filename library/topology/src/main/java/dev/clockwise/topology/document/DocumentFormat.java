@@ -1,8 +1,8 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.SavedText;
+import dev.clockwise.topology.text.TextDecoder;
 
-/** How a topology document is spelled. Both formats hold the same fields. */
+/** The syntax of a topology document. Both formats have the same fields. */
 public enum DocumentFormat {
     /** YAML 1.2, without anchors, tags and merge keys. */
     YAML,
@@ -10,12 +10,12 @@ public enum DocumentFormat {
     JSON;
 
     /**
-     * The format of a document: JSON where its first character that is not white space is an opening brace, else YAML.
+     * Detects the format of a document: JSON if its first non-whitespace character is an opening brace, otherwise YAML.
      */
     public static DocumentFormat of(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff' && !SavedText.isNoBreakSpace(c)) {
+            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff' && !TextDecoder.isNoBreakSpace(c)) {
                 return c == '{' ? JSON : YAML;
             }
         }

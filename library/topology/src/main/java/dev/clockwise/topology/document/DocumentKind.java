@@ -1,11 +1,11 @@
 package dev.clockwise.topology.document;
 
-/** Whose document is read. This decides how strict the reader is, and what its errors may show. */
+/** The kind of document being parsed, which determines how strict the parser is and what its errors may quote. */
 enum DocumentKind {
-    /** Strict. Errors show the text that is wrong. */
+    /** A topology document. Parsing is strict, and errors quote the offending text. */
     TOPOLOGY,
-    /** Strict. Errors show no text that could be a secret. */
+    /** A configuration file. Parsing is strict, and errors never quote text that could be a secret. */
     SETTINGS,
-    /** Lenient: see {@link ForeignDocument}. */
+    /** Another system's file. Parsing is lenient; see {@link ForeignDocument}. */
     FOREIGN
 }

@@ -1,10 +1,10 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.SavedText;
+import dev.clockwise.topology.text.TextDecoder;
 import java.io.IOException;
 import java.util.Locale;
 
-/** Turns bytes into text, and refuses what is no text. */
+/** Decodes document bytes and rejects content that is not valid text. */
 final class DocumentText {
 
     private DocumentText() {}
@@ -14,7 +14,7 @@ final class DocumentText {
             throw tooLong(name, bytes.length);
         }
         try {
-            return SavedText.decode(bytes, TopologyDocument.MAX_BYTES);
+            return TextDecoder.decode(bytes, TopologyDocument.MAX_BYTES);
         } catch (IOException e) {
             throw new DocumentException(name, "cannot be read: " + e.getMessage());
         }
@@ -24,26 +24,27 @@ final class DocumentText {
         return new DocumentException(
                 name,
                 "a document must be at most " + TopologyDocument.MAX_BYTES + " bytes (was " + length
-                        + "): divide it, or name another file");
+                        + "): split it, or specify another file");
     }
 
-    /** The text without the byte order mark that some editors put in front. */
-    static String withoutMark(String text) {
+    /** Removes the leading byte order mark that some editors add. */
+    static String stripByteOrderMark(String text) {
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
-    /** Refuses bytes that are not UTF-8, control characters and halves of surrogate pairs. */
+    /** Rejects invalid UTF-8 bytes, control characters and unpaired surrogates. */
     static void requireText(String text, String name) {
         for (int i = 0; i < text.length(); i++) {
             if (!isText(text, i)) {
                 int c = text.charAt(i);
-                Place place = place(text.substring(0, i), name);
-                if (SavedText.isStrayByte(c)) {
-                    throw place.error("a document must be in UTF-8 (byte "
-                            + SavedText.strayByte(Character.toString(c)).orElseThrow()
+                Place location = locationAfter(text.substring(0, i), name);
+                if (TextDecoder.isInvalidByte(c)) {
+                    throw location.error("a document must be in UTF-8 (byte "
+                            + TextDecoder.firstInvalidByte(Character.toString(c))
+                                    .orElseThrow()
                             + " is not): save it in that encoding");
                 }
-                throw place.error(String.format(
+                throw location.error(String.format(
                         Locale.ROOT,
                         "a document must be plain text (was U+%04X): remove it, or write it"
                                 + " as \\u%04x in double"
@@ -54,7 +55,7 @@ final class DocumentText {
         }
     }
 
-    /** Whether every surrogate has its other half. */
+    /** Returns whether the text is free of unpaired surrogates. */
     static boolean isWellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i)) && !isPair(text, i)) {
@@ -80,18 +81,17 @@ final class DocumentText {
                 && Character.isSurrogatePair(text.charAt(Math.min(index, other)), text.charAt(Math.max(index, other)));
     }
 
-    /** The place just after {@code before}. */
-    private static Place place(String before, String name) {
+    private static Place locationAfter(String prefix, String name) {
         int line = 1;
         int start = 0;
-        for (int i = 0; i < before.length(); i++) {
-            char c = before.charAt(i);
-            boolean carriageReturn = c == '\r' && (i + 1 == before.length() || before.charAt(i + 1) != '\n');
+        for (int i = 0; i < prefix.length(); i++) {
+            char c = prefix.charAt(i);
+            boolean carriageReturn = c == '\r' && (i + 1 == prefix.length() || prefix.charAt(i + 1) != '\n');
             if (c == '\n' || carriageReturn) {
                 line++;
                 start = i + 1;
             }
         }
-        return new Place(name, line, before.codePointCount(start, before.length()) + 1);
+        return new Place(name, line, prefix.codePointCount(start, prefix.length()) + 1);
     }
 }

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A ring that has nothing to say but that nodes name their points, and in which field.
+ * Reads and writes a predefined ring type whose nodes list their points explicitly. Its only option is
+ * {@code maxPoints}.
  */
 final class GivenRingFormat extends PlacementFormat<RingRule> {
 

@@ -11,10 +11,10 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
-/** Reads JSON. */
+/** A token stream over a JSON document. */
 final class JsonTokens implements Tokens {
 
-    /** The document's own limits are stricter, and their messages name the field. */
+    /** Relaxes Jackson's limits so that our own stricter limits apply first; their errors name the offending field. */
     private static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
             .maxNumberLength(TopologyDocument.MAX_BYTES)
             .maxStringLength(TopologyDocument.MAX_BYTES)
@@ -50,7 +50,7 @@ final class JsonTokens implements Tokens {
         this.parser = (kind == DocumentKind.FOREIGN ? LENIENT : FACTORY).createParser(ObjectReadContext.empty(), text);
     }
 
-    /** Whether a text begins with a comment that only JSON could be meant to follow. */
+    /** Returns whether the text starts with a C-style comment, which suggests that the document is meant to be JSON. */
     static boolean beginsWithComment(String text) {
         return LEADING_COMMENT.matcher(text).lookingAt();
     }
@@ -59,35 +59,35 @@ final class JsonTokens implements Tokens {
     public Token next() {
         try {
             JsonToken token = parser.nextToken();
-            return token == null ? Token.of(Token.Kind.END, place(parser.currentLocation())) : token(token);
+            return token == null ? Token.of(Token.Kind.END, toLocation(parser.currentLocation())) : token(token);
         } catch (JacksonException e) {
             if (kind != DocumentKind.FOREIGN
                     && AT_COMMENT.matcher(e.getOriginalMessage()).lookingAt()) {
-                throw place(e.getLocation())
-                        .error("JSON has no comments (one begins here): remove it, or write the document in YAML", e);
+                throw toLocation(e.getLocation())
+                        .error("JSON does not support comments: remove this comment, or write the document in YAML", e);
             }
-            String why = kind == DocumentKind.SETTINGS
+            String detail = kind == DocumentKind.SETTINGS
                     ? ""
                     : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");
             String hint =
                     kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
-            throw place(e.getLocation()).error("not valid JSON" + why + ": fix it here" + hint, e);
+            throw toLocation(e.getLocation()).error("not valid JSON" + detail + ": fix the syntax" + hint, e);
         }
     }
 
     private Token token(JsonToken token) {
-        Place place = place(parser.currentTokenLocation());
+        Place location = toLocation(parser.currentTokenLocation());
         return switch (token) {
-            case START_OBJECT -> Token.of(Token.Kind.MAPPING, place);
-            case END_OBJECT -> Token.of(Token.Kind.MAPPING_END, place);
-            case START_ARRAY -> Token.of(Token.Kind.SEQUENCE, place);
-            case END_ARRAY -> Token.of(Token.Kind.SEQUENCE_END, place);
-            case PROPERTY_NAME, VALUE_STRING -> Token.scalar(parser.getString(), true, place);
-            default -> Token.scalar(parser.getString(), false, place);
+            case START_OBJECT -> Token.of(Token.Kind.MAPPING, location);
+            case END_OBJECT -> Token.of(Token.Kind.MAPPING_END, location);
+            case START_ARRAY -> Token.of(Token.Kind.SEQUENCE, location);
+            case END_ARRAY -> Token.of(Token.Kind.SEQUENCE_END, location);
+            case PROPERTY_NAME, VALUE_STRING -> Token.scalar(parser.getString(), true, location);
+            default -> Token.scalar(parser.getString(), false, location);
         };
     }
 
-    private Place place(TokenStreamLocation location) {
+    private Place toLocation(TokenStreamLocation location) {
         return new Place(document, Math.max(1, location.getLineNr()), Math.max(1, location.getColumnNr()));
     }
 }

@@ -4,13 +4,14 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.hash.PositionHash;
 import java.util.function.Function;
 
-/** The format of a rule that has no options besides its key hash: jump, rendezvous or modulo. */
+/** Reads and writes a placement whose only options describe its key hash: jump, rendezvous or modulo. */
 final class KeyHashFormat<R extends PlacementRule> extends PlacementFormat<R> {
     private final Function<PositionHash, R> factory;
     private final Function<R, PositionHash> keyHash;
 
-    KeyHashFormat(String type, Class<R> rules, Function<PositionHash, R> factory, Function<R, PositionHash> keyHash) {
-        super(type, rules, OptionReader.withPositionHash("type"));
+    KeyHashFormat(
+            String type, Class<R> ruleClass, Function<PositionHash, R> factory, Function<R, PositionHash> keyHash) {
+        super(type, ruleClass, OptionReader.withPositionHash("type"));
         this.factory = factory;
         this.keyHash = keyHash;
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Counts shares of the key space by preference list, on 100,000 generated keys. Stateless. */
+/**
+ * Estimates the share of keys whose preference list (the nodes that store the key) matches a condition, by sampling
+ * 100,000 generated keys. Stateless.
+ */
 public final class KeyShares {
     /** The number of generated keys. */
     public static final int SAMPLE = 100_000;
@@ -21,10 +24,10 @@ public final class KeyShares {
         return count(byList(placement, replicas), condition);
     }
 
-    /** The same for the result of {@link #byList}. */
-    public static double count(Map<List<String>, Integer> lists, Predicate<List<String>> condition) {
-        return lists.entrySet().stream()
-                        .filter(list -> condition.test(list.getKey()))
+    /** Returns the share of matching keys, given counts from {@link #byList}. */
+    public static double count(Map<List<String>, Integer> keysByList, Predicate<List<String>> condition) {
+        return keysByList.entrySet().stream()
+                        .filter(entry -> condition.test(entry.getKey()))
                         .mapToDouble(Map.Entry::getValue)
                         .sum()
                 / SAMPLE;
@@ -32,13 +35,13 @@ public final class KeyShares {
 
     /** Returns the number of generated keys for each preference list. */
     public static Map<List<String>, Integer> byList(Placement placement, int replicas) {
-        Map<List<String>, Integer> lists = new HashMap<>();
-        Node[] holders = new Node[replicas];
+        Map<List<String>, Integer> keysByList = new HashMap<>();
+        Node[] owners = new Node[replicas];
         for (int i = 0; i < SAMPLE; i++) {
             byte[] key = ("key:" + i).getBytes(StandardCharsets.US_ASCII);
-            int copies = placement.owners(key, 0, key.length, holders);
-            lists.merge(Arrays.stream(holders, 0, copies).map(Node::id).toList(), 1, Integer::sum);
+            int copies = placement.owners(key, 0, key.length, owners);
+            keysByList.merge(Arrays.stream(owners, 0, copies).map(Node::id).toList(), 1, Integer::sum);
         }
-        return lists;
+        return keysByList;
     }
 }

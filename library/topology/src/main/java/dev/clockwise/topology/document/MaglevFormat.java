@@ -3,7 +3,7 @@ package dev.clockwise.topology.document;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.MaglevRule;
 
-/** A table that nodes fill by turns. */
+/** Reads and writes the {@code maglev} placement. */
 final class MaglevFormat extends PlacementFormat<MaglevRule> {
 
     MaglevFormat() {

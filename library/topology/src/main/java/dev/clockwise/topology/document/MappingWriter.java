@@ -7,15 +7,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The fields of one mapping, spelled in a format, in the order in which they were added. Not thread-safe.
- */
+/** Builds a YAML or JSON mapping, with fields in insertion order. Not thread-safe. */
 final class MappingWriter {
 
-    /** Texts that every YAML reader takes as they are, once {@link UnquotedText} has been asked as well. */
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z_][A-Za-z0-9_./-]*");
+    /** Strings that need no quotes in YAML, unless {@link UnquotedText} finds them ambiguous. */
+    private static final Pattern SAFE_UNQUOTED = Pattern.compile("[A-Za-z_][A-Za-z0-9_./-]*");
 
-    private static final int SAFE_BITS = 53;
+    private static final int MAX_EXACT_DOUBLE_BITS = 53;
 
     private final DocumentFormat format;
     private final List<String> fields = new ArrayList<>();
@@ -25,38 +23,38 @@ final class MappingWriter {
     }
 
     MappingWriter text(String name, String value) {
-        return plain(name, spelled(value));
+        return raw(name, encode(value));
     }
 
-    /** A text in quotes, for one that is no words. */
+    /** Adds a string field that is always quoted. */
     MappingWriter quotedText(String name, String value) {
-        return plain(name, quoted(value));
+        return raw(name, quote(value));
     }
 
     MappingWriter number(String name, long value) {
-        return plain(name, Long.toString(value));
+        return raw(name, Long.toString(value));
     }
 
-    /** An integer of any size, in quotes where readers that know only doubles would change it. */
+    /** Adds an integer field, quoted if a parser that reads numbers as doubles would lose precision. */
     MappingWriter integer(String name, BigInteger value) {
-        return plain(name, spelled(value));
+        return raw(name, encode(value));
     }
 
     MappingWriter integers(String name, Stream<BigInteger> values) {
-        return plain(name, values.map(MappingWriter::spelled).collect(Collectors.joining(", ", "[", "]")));
+        return raw(name, values.map(MappingWriter::encode).collect(Collectors.joining(", ", "[", "]")));
     }
 
     MappingWriter texts(String name, List<String> values) {
-        return plain(name, values.stream().map(this::spelled).collect(Collectors.joining(", ", "[", "]")));
+        return raw(name, values.stream().map(this::encode).collect(Collectors.joining(", ", "[", "]")));
     }
 
     MappingWriter mapping(String name, MappingWriter value) {
-        return plain(name, value.onOneLine());
+        return raw(name, value.onOneLine());
     }
 
-    /** A value that is spelled already, on this line or on those that follow. */
-    MappingWriter plain(String name, String value) {
-        fields.add(spelled(name) + (value.startsWith("\n") ? ":" : ": ") + value);
+    /** Adds a field whose value is already serialized. The value may start on the next line. */
+    MappingWriter raw(String name, String value) {
+        fields.add(encode(name) + (value.startsWith("\n") ? ":" : ": ") + value);
         return this;
     }
 
@@ -68,19 +66,19 @@ final class MappingWriter {
         return fields;
     }
 
-    private String spelled(String text) {
-        boolean plain = format == DocumentFormat.YAML
-                && PLAIN.matcher(text).matches()
-                && UnquotedText.otherMeaning(text) == null;
-        return plain ? text : quoted(text);
+    private String encode(String text) {
+        boolean canOmitQuotes = format == DocumentFormat.YAML
+                && SAFE_UNQUOTED.matcher(text).matches()
+                && UnquotedText.nonStringType(text) == null;
+        return canOmitQuotes ? text : quote(text);
     }
 
-    private static String spelled(BigInteger value) {
-        return value.bitLength() <= SAFE_BITS ? value.toString() : '"' + value.toString() + '"';
+    private static String encode(BigInteger value) {
+        return value.bitLength() <= MAX_EXACT_DOUBLE_BITS ? value.toString() : '"' + value.toString() + '"';
     }
 
-    /** In double quotes, as YAML and JSON both read it. */
-    private static String quoted(String text) {
+    /** Returns a double-quoted literal that is valid in both YAML and JSON. */
+    private static String quote(String text) {
         StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
         text.codePoints().forEach(c -> {
             switch (c) {
@@ -90,7 +88,7 @@ final class MappingWriter {
                 case '\r' -> quoted.append("\\r");
                 case '\t' -> quoted.append("\\t");
                 default -> {
-                    if (Unprintable.is(c)) {
+                    if (Unprintable.needsEscape(c)) {
                         Unprintable.escape(quoted, c);
                     } else {
                         quoted.appendCodePoint(c);

@@ -1,96 +1,102 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A node of a replicated topology, and how current its data is. Immutable.
+ * The replication state of one node in a replicated topology. Immutable.
  *
- * @param id the node's id
- * @param incarnation names the server's data. A restart or a flush ends it
+ * @param id the node id
+ * @param incarnation identifies the server's data set; a restart or flush starts a new incarnation
  * @param state whether the node has every acknowledged write
- * @param since the version at which it last came into sync or fell out of sync
- * @param missing what a refill must bring
+ * @param since the version at which the node last entered or left the in-sync state
+ * @param missing the data that a resync must copy to the node
  */
 public record Member(String id, String incarnation, State state, long since, Missing missing) {
 
     private static final Pattern INCARNATION = Pattern.compile("[0-9a-z-]{1,64}");
 
-    /** The states, in the order in which a node passes them after a failure. */
+    /** The sync states, in the order in which a node passes through them after a failure. */
     public enum State {
-        /** It has every acknowledged write, and may be a primary. */
+        /** The node has every acknowledged write and can act as a primary. */
         IN_SYNC,
-        /** It gets no writes and serves no reads. */
+        /** The node receives no writes and serves no reads. */
         OUT_OF_SYNC,
-        /** It gets all new writes, while a refill brings the older ones. */
+        /** The node receives all new writes while a resync copies the older data. */
         JOINING,
-        /** Its refill is complete. Writes wait for a moment if it will be their primary. */
+        /** The resync is complete. Writes pause briefly for keys whose primary this node is about to become. */
         PROMOTING;
 
-        /** The state as documents spell it. */
+        /** Returns the name used in topology documents. */
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
-    /** What a node lacks. */
+    /** The data that a node is missing. */
     public enum Missing {
-        /** It is in sync. */
+        /** The node is in sync. */
         NOTHING,
-        /** The keys that the primaries have noted as hints. */
+        /** Only the keys in the hints, the primaries' record of the writes that the node missed. */
         HINTED,
-        /** It has old data, and any key may have changed. */
+        /** The node has stale data, and any key may have changed. */
         UNKNOWN,
-        /** It came back empty. */
+        /** The node came back empty. */
         ALL;
 
-        /** The value as documents spell it. */
+        /** Returns the name used in topology documents. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Refuses parts that do not fit together. */
+    /** Validates the incarnation and checks that {@code state} is consistent with {@code missing}. */
     public Member {
         if (!INCARNATION.matcher(incarnation).matches()) {
             throw new IllegalArgumentException("incarnation must be 1 to 64 letters, digits and hyphens (was "
-                    + Wording.quoted(incarnation) + "): keep the value that Clockwise wrote");
+                    + Formatting.quoted(incarnation) + "): keep the value that Clockwise wrote");
         }
         if ((state == State.IN_SYNC) != (missing == Missing.NOTHING)) {
-            throw new IllegalArgumentException("state " + state.word() + " does not fit missing: " + missing.word()
-                    + ": keep the values that Clockwise wrote");
+            throw new IllegalArgumentException("state " + state.word() + " is inconsistent with missing: "
+                    + missing.word() + ": keep the values that Clockwise wrote");
         }
     }
 
-    /** A node that is in sync from this version on. */
+    /** Creates a member that is in sync as of the given version. */
     public static Member inSync(String id, String incarnation, long since) {
         return new Member(id, incarnation, State.IN_SYNC, since, Missing.NOTHING);
     }
 
-    /** Whether it has every acknowledged write. */
+    /** Returns whether the node has every acknowledged write. */
     public boolean isInSync() {
         return state == State.IN_SYNC;
     }
 
-    /** Whether it gets new writes, but is not in sync yet. */
+    /** Returns whether the node receives new writes but is not yet in sync. */
     public boolean isJoining() {
         return state == State.JOINING || state == State.PROMOTING;
     }
 
-    /** This node, which is not in sync, in another such state. */
-    public Member withState(State other) {
-        return new Member(id, incarnation, other, since, missing);
+    /** Returns a copy in the given state. Only for transitions between states other than {@code IN_SYNC}. */
+    public Member withState(State newState) {
+        return new Member(id, incarnation, newState, since, missing);
     }
 
-    /** This node, which is not in sync, after a restart or a flush. Hints are no longer enough then. */
-    public Member withIncarnation(String other, boolean empty) {
-        return new Member(id, other, state, since, empty ? Missing.ALL : Missing.UNKNOWN);
+    /**
+     * Returns a copy that records a restart or flush of a node that is not in sync. Hints are then no longer sufficient
+     * to resync it.
+     */
+    public Member withIncarnation(String newIncarnation, boolean empty) {
+        return new Member(id, newIncarnation, state, since, empty ? Missing.ALL : Missing.UNKNOWN);
     }
 
-    /** This node when another has failed or keys move: its hints no longer count, and its refill is not complete. */
+    /**
+     * Returns a copy with its hints invalidated and its resync marked incomplete. Used when another node fails or a
+     * move starts.
+     */
     Member withoutHints() {
-        State now = state == State.PROMOTING ? State.JOINING : state;
-        return new Member(id, incarnation, now, since, missing == Missing.HINTED ? Missing.UNKNOWN : missing);
+        State newState = state == State.PROMOTING ? State.JOINING : state;
+        return new Member(id, incarnation, newState, since, missing == Missing.HINTED ? Missing.UNKNOWN : missing);
     }
 }

@@ -15,27 +15,26 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a placement, read by their names and kinds. {@link OptionWriter} writes them. */
+/** Provides typed access to the options of a placement. The counterpart of {@link OptionWriter}. */
 final class OptionReader {
 
-    /** The options of a placement's key hash. */
-    private static final List<String> POSITION_HASH = List.of("hash", "cut", "space", "tag", "tagPrefixes");
+    private static final List<String> KEY_HASH_OPTIONS = List.of("hash", "cut", "space", "tag", "tagPrefixes");
 
     private static final List<String> CUT_FIELDS = List.of("offset", "bytes", "order");
 
-    private final String owner;
+    private final String description;
     private final Mapping options;
 
-    /** Refuses options that the format does not have. */
+    /** Creates a reader, rejecting any option that the format does not support. */
     OptionReader(PlacementFormat<?> format, Mapping options) {
-        this.owner = "a placement of " + format.keyField() + " " + format.type();
+        this.description = "a placement of " + format.keyField() + " " + format.type();
         this.options = options;
-        options.allow(owner, format.options());
+        options.allow(description, format.options());
     }
 
-    /** These names, then those of the options of a placement's key hash. */
+    /** Returns the given option names followed by the key hash options. */
     static List<String> withPositionHash(String... names) {
-        return Stream.concat(Arrays.stream(names), POSITION_HASH.stream()).toList();
+        return Stream.concat(Arrays.stream(names), KEY_HASH_OPTIONS.stream()).toList();
     }
 
     @Nullable
@@ -48,24 +47,23 @@ final class OptionReader {
     }
 
     Value require(String name) {
-        return options.require(owner, name);
+        return options.require(description, name);
     }
 
-    /** What {@code step} gives; its refusal becomes an error at the option of that name. */
-    <T> T check(String name, Supplier<T> step) {
-        return options.placeOf(name).check(step, "");
+    /** Runs an action, reporting an {@link IllegalArgumentException} as an error at the named option. */
+    <T> T check(String name, Supplier<T> action) {
+        return options.placeOf(name).check(action, "");
     }
 
-    /** The same; the option to blame is worked out where there is an error. */
-    <T> T check(Supplier<String> blamed, Supplier<T> step) {
+    /** Like {@link #check(String, Supplier)}, but determines the offending option only on failure. */
+    <T> T check(Supplier<String> optionName, Supplier<T> action) {
         try {
-            return step.get();
+            return action.get();
         } catch (IllegalArgumentException e) {
-            throw options.placeOf(blamed.get()).error(String.valueOf(e.getMessage()), e);
+            throw options.placeOf(optionName.get()).error(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** A decimal number. */
     BigDecimal decimal(String name, Value value) {
         if (value instanceof Scalar scalar && !scalar.quoted() && UnquotedText.isDecimal(scalar.text())) {
             return new BigDecimal(scalar.text());
@@ -73,21 +71,21 @@ final class OptionReader {
         throw value.isNot(name, "a decimal number", ": write it as 1 or 2.5");
     }
 
-    /** A text, which may be empty. */
-    String text(String name, String standard) {
+    /** Reads a string option, which may be empty. */
+    String text(String name, String defaultValue) {
         Value value = options.find(name);
-        return value == null ? standard : value.text(name);
+        return value == null ? defaultValue : value.text(name);
     }
 
-    int integer(String name, int least, int greatest, int standard) {
-        return number(options, name, name, least, greatest, standard);
+    int integer(String name, int min, int max, int defaultValue) {
+        return number(options, name, name, min, max, defaultValue);
     }
 
-    /** One of these constants, by its {@code toString}. */
-    <E> E choice(String name, E[] constants, E standard) {
+    /** Reads an option that must match the {@code toString()} of one of the constants. */
+    <E> E choice(String name, E[] constants, E defaultValue) {
         Value value = options.find(name);
         if (value == null) {
-            return standard;
+            return defaultValue;
         }
         String word = value.word(name, Arrays.stream(constants).map(E::toString).toList());
         return Arrays.stream(constants)
@@ -96,14 +94,14 @@ final class OptionReader {
                 .orElseThrow();
     }
 
-    /** The options hash, cut, space, tag and tagPrefixes; {@link PositionHash#NATIVE} where they are left out. */
+    /** Reads the key hash options, defaulting to {@link PositionHash#NATIVE}. */
     PositionHash positionHash() {
         HashFunction function = function("hash", HashFunction.XXH3_64);
         return withTagPrefixes(
                 PositionHash.of(function, cut("cut", function), space()).withTag(tag()));
     }
 
-    /** A key hash with the option tagPrefixes. */
+    /** Applies the {@code tagPrefixes} option, if present, to a key hash. */
     PositionHash withTagPrefixes(PositionHash hash) {
         Value value = options.find("tagPrefixes");
         if (value == null) {
@@ -115,7 +113,7 @@ final class OptionReader {
         return check("tagPrefixes", () -> hash.withTagPrefixes(prefixes));
     }
 
-    /** The option tag; none where it is left out. */
+    /** Reads the {@code tag} option, or returns null if it is absent. */
     @Nullable
     HashTag tag() {
         Value value = options.find("tag");
@@ -126,13 +124,16 @@ final class OptionReader {
         return value.place().check(() -> HashTag.parse(text), "");
     }
 
-    HashFunction function(String name, HashFunction standard) {
+    HashFunction function(String name, HashFunction defaultValue) {
         return options.find(name) == null
-                ? standard // without loading the hashes of other systems
-                : choice(name, DialectHashes.all().toArray(HashFunction[]::new), standard);
+                ? defaultValue // avoids loading the dialect hash classes
+                : choice(name, DialectHashes.all().toArray(HashFunction[]::new), defaultValue);
     }
 
-    /** The cut of that name: the whole digest where it is left out, all from the offset on where its length is. */
+    /**
+     * Reads a digest cut (the digest bytes to use). Defaults to the whole digest; without a length, the cut extends to
+     * the end.
+     */
     DigestCut cut(String name, HashFunction function) {
         Value value = options.find(name);
         if (value == null) {
@@ -145,28 +146,28 @@ final class OptionReader {
         int bytes = number(fields, "bytes", "bytes of " + name, 1, digest - offset, digest - offset);
         Value order = fields.find("order");
         DigestCut cut = new DigestCut(offset, bytes, DigestCut.Order.BIG);
-        boolean little = order != null
+        boolean isLittleEndian = order != null
                 && order.word("order of " + name, List.of("big", "little")).equals("little");
-        return little ? cut.littleEndian() : cut;
+        return isLittleEndian ? cut.littleEndian() : cut;
     }
 
-    /** The option space; 2^64 where it is left out. */
+    /** Reads the {@code space} option, defaulting to 2^64. */
     Space space() {
         Value value = options.find("space");
         if (value == null) {
             return Space.BITS_64;
         }
-        boolean spelled = value instanceof Scalar scalar
+        boolean isWellFormed = value instanceof Scalar scalar
                 && (scalar.quoted() || scalar.text().startsWith("2^") || UnquotedText.isInteger(scalar.text()));
-        if (!spelled) {
+        if (!isWellFormed) {
             throw value.isNot("space", "a power of two or an integer", ": write it as 2^32 or 100");
         }
         String text = ((Scalar) value).text();
         return value.place().check(() -> Space.parse(text), ": write it as 2^32 or 100");
     }
 
-    private static int number(Mapping fields, String name, String what, int least, int greatest, int standard) {
+    private static int number(Mapping fields, String name, String label, int min, int max, int defaultValue) {
         Value value = fields.find(name);
-        return value == null ? standard : (int) value.integer(what, least, greatest);
+        return value == null ? defaultValue : (int) value.integer(label, min, max);
     }
 }

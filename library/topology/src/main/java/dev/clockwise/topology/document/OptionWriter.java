@@ -8,7 +8,7 @@ import dev.clockwise.hash.PositionHash;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** Writes the options of a placement as {@link OptionReader} reads them. Not thread-safe. */
+/** Writes the options of a placement. The counterpart of {@link OptionReader}. Not thread-safe. */
 final class OptionWriter {
 
     private final DocumentFormat format;
@@ -27,9 +27,9 @@ final class OptionWriter {
         options.texts(name, values);
     }
 
-    /** Left out where it is the standard. */
-    void text(String name, String value, String standard) {
-        if (!value.equals(standard)) {
+    /** Writes the option unless it has its default value. */
+    void text(String name, String value, String defaultValue) {
+        if (!value.equals(defaultValue)) {
             options.text(name, value);
         }
     }
@@ -38,21 +38,21 @@ final class OptionWriter {
         options.number(name, value);
     }
 
-    /** Left out where it is the standard. */
-    void integer(String name, int value, int standard) {
-        if (value != standard) {
+    /** Writes the option unless it has its default value. */
+    void integer(String name, int value, int defaultValue) {
+        if (value != defaultValue) {
             options.number(name, value);
         }
     }
 
-    /** Left out where it is the standard. */
-    <E> void choice(String name, E value, E standard) {
-        if (!value.equals(standard)) {
+    /** Writes the option unless it has its default value. */
+    <E> void choice(String name, E value, E defaultValue) {
+        if (!value.equals(defaultValue)) {
             options.text(name, value.toString());
         }
     }
 
-    /** What of hash, cut, space, tag and tagPrefixes differs from {@link PositionHash#NATIVE}. */
+    /** Writes the key hash options that differ from {@link PositionHash#NATIVE}. */
     void positionHash(PositionHash hash) {
         choice("hash", hash.function(), HashFunction.XXH3_64);
         cutUnlessWhole("cut", hash);
@@ -60,7 +60,7 @@ final class OptionWriter {
         tags(hash);
     }
 
-    /** The tag and the tag prefixes, where there are any. */
+    /** Writes the hash tag and tag prefixes, if any. */
     void tags(PositionHash hash) {
         HashTag tag = hash.tag();
         if (tag != null) {
@@ -72,10 +72,10 @@ final class OptionWriter {
     }
 
     void decimal(String name, BigDecimal value) {
-        options.plain(name, value.toPlainString());
+        options.raw(name, value.toPlainString());
     }
 
-    /** The function by its name, and the cut where it is not the whole digest. */
+    /** Writes the hash function's name and, unless the whole digest is used, the digest cut. */
     void hash(String name, String cutName, PositionHash hash) {
         options.text(name, hash.function().toString());
         cutUnlessWhole(cutName, hash);
@@ -93,7 +93,7 @@ final class OptionWriter {
         options.mapping(name, fields);
     }
 
-    /** Left out where it is 2^64. */
+    /** Writes the space unless it is the default, 2^64. */
     void space(Space space) {
         if (space.equals(Space.BITS_64)) {
             return;

@@ -21,12 +21,12 @@ public record Outage(long since, List<Member> members) {
 
     /** Returns the entry of a node, if the node was not in sync when the outage began. */
     public Optional<Member> member(String id) {
-        return members.stream().filter(each -> each.id().equals(id)).findFirst();
+        return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
     /** Returns the entries of the nodes whose affected keys have not been restored. */
     public List<Member> unresolved() {
-        return members.stream().filter(each -> !each.isInSync()).toList();
+        return members.stream().filter(member -> !member.isInSync()).toList();
     }
 
     /** Returns whether an entry of this outage is a last holder whose keys have not been restored. */
@@ -34,7 +34,7 @@ public record Outage(long since, List<Member> members) {
         return !entry.isInSync() && entry.since() == since;
     }
 
-    /** Returns whether a node, as the document has it now, is a last holder that has kept its data. */
+    /** Returns whether a member, in its current state, is a last holder that has kept its data. */
     public boolean hasCompleteCopy(Member current) {
         return member(current.id())
                 .filter(entry -> isLastHolder(entry) && entry.incarnation().equals(current.incarnation()))

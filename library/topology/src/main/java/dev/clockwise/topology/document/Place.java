@@ -4,33 +4,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line and a column in a document, for messages. Immutable.
+ * A location in a document, for error messages. Immutable.
  *
- * @param document the document's name
- * @param line from 1
- * @param column from 1
+ * @param document the document name
+ * @param line the 1-based line number
+ * @param column the 1-based column number
  */
 public record Place(String document, int line, int column) {
 
-    /** The error that something here is wrong: what, the value, the limit, the remedy. */
+    /** Creates an exception for a problem at this location. */
     public DocumentException error(String problem) {
         return error(problem, null);
     }
 
-    /** The same, with what brought it about. */
+    /** Creates an exception, with a cause, for a problem at this location. */
     public DocumentException error(String problem, @Nullable Throwable cause) {
         return new DocumentException(document, line, column, problem, cause);
     }
 
-    /** The result of {@code step}. If it refuses an argument, that becomes an error at this place. */
-    public <T> T check(Supplier<T> step) {
-        return check(step, "");
+    /**
+     * Returns the result of an action, converting an {@link IllegalArgumentException} into an error at this location.
+     */
+    public <T> T check(Supplier<T> action) {
+        return check(action, "");
     }
 
-    /** The same, with a remedy at the end of the error. */
-    public <T> T check(Supplier<T> step, String remedy) {
+    /** Like {@link #check(Supplier)}, but appends {@code remedy} to the error message. */
+    public <T> T check(Supplier<T> action, String remedy) {
         try {
-            return step.get();
+            return action.get();
         } catch (IllegalArgumentException e) {
             throw error(e.getMessage() + remedy, e);
         }

@@ -5,49 +5,48 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the placements of one type are spelled in a document: read and written by one class. {@link PlacementFormats}
- * lists them all. Immutable and thread-safe.
+ * Reads and writes the {@code placement} section of a topology document for one placement type. All formats are
+ * registered in {@link PlacementFormats}. Immutable and thread-safe.
  *
- * @param <R> the class of the rules that it reads
+ * @param <R> the rule type
  */
 abstract class PlacementFormat<R extends PlacementRule> {
     private final String type;
-    private final Class<R> rules;
+    private final Class<R> ruleClass;
     private final List<String> options;
 
-    PlacementFormat(String type, Class<R> rules, List<String> options) {
+    PlacementFormat(String type, Class<R> ruleClass, List<String> options) {
         this.type = type;
-        this.rules = rules;
+        this.ruleClass = ruleClass;
         this.options = options;
     }
 
-    /** The field that holds the word for the type. */
+    /** Returns the name of the field that selects this format. */
     String keyField() {
         return "type";
     }
 
-    /** The word for the type; also {@link PlacementRule#type()} of the rules that are written so. */
+    /** Returns the type name, which equals {@link PlacementRule#type()} of the corresponding rules. */
     String type() {
         return type;
     }
 
-    /** The class of the rules. */
-    Class<R> rules() {
-        return rules;
+    Class<R> ruleClass() {
+        return ruleClass;
     }
 
-    /** The names of the options in the order of writing, that of the type first. */
+    /** Returns the supported option names in output order, starting with the type field. */
     List<String> options() {
         return options;
     }
 
-    /** The rule of these options, whose names are all known; those that are left out have their defaults. */
+    /** Builds a rule from options whose names have already been validated. Absent options take their defaults. */
     abstract R read(OptionReader options);
 
-    /** Writes what {@link #read} reads, without the options that have their defaults. */
+    /** Writes the rule's options, omitting those with default values. */
     abstract void write(R rule, OptionWriter options);
 
-    /** The field in which nodes name their own points; empty where no rule of this type takes any. */
+    /** Returns the node field that lists explicit points, or empty if this type never has any. */
     Optional<PointField> pointField() {
         return Optional.empty();
     }

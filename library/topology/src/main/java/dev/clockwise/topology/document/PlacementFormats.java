@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The types of placement that a document can have. */
+/** The registry of placement types that topology documents support. */
 final class PlacementFormats {
 
     static final List<PlacementFormat<?>> ALL = List.of(
@@ -31,14 +31,14 @@ final class PlacementFormats {
             new KeyHashFormat<>("modulo", ModuloRule.class, ModuloRule::new, ModuloRule::keyHash),
             new BucketJumpFormat());
 
-    /** The fields of nodes in which one type or another takes points. */
+    /** All node fields that list explicit points, across placement types. */
     static final List<PointField> POINT_FIELDS = ALL.stream()
             .map(PlacementFormat::pointField)
             .flatMap(Optional::stream)
             .distinct()
             .toList();
 
-    /** The fields of nodes that hold attributes for one dialect or another, and so for any custom ring. */
+    /** All dialect-specific node attributes. Custom rings may use them too. */
     static final List<String> ATTRIBUTES = Dialects.all().stream()
             .flatMap(dialect -> dialect.attributes().stream())
             .map(Attribute::name)
@@ -51,63 +51,65 @@ final class PlacementFormats {
     private static final List<String> DIALECTS =
             Dialects.all().stream().map(Dialect::name).toList();
 
-    /** Types, then dialects. */
+    /** All type names, followed by all dialect names. */
     static final List<String> NAMES =
             Stream.concat(TYPES.stream(), DIALECTS.stream()).toList();
 
     private PlacementFormats() {}
 
-    /** The format of the type, or of the dialect, that a placement names. */
+    /** Returns the format selected by a placement's {@code type} or {@code dialect} field. */
     static PlacementFormat<?> of(Mapping placement) {
         Value dialect = placement.find(DialectFormat.FIELD);
         if (dialect != null) {
-            return dialect(dialect);
+            return dialectFormat(dialect);
         }
         Value type = placement.require("a placement", "type");
         if (type instanceof Scalar scalar && DIALECTS.contains(scalar.text())) {
-            throw type.isNot("type of placement", "a type of this program's own", ": write dialect: " + scalar.text());
+            throw type.isNot("type of placement", "a native placement type", ": write dialect: " + scalar.text());
         }
         PlacementFormat<?> format = ALL.get(TYPES.indexOf(type.word("type of placement", TYPES)));
-        return format.rules() == JumpRule.class && placement.find("buckets") != null ? new BucketJumpFormat() : format;
+        return format.ruleClass() == JumpRule.class && placement.find("buckets") != null
+                ? new BucketJumpFormat()
+                : format;
     }
 
-    /** The format of a dialect: there are too many to list in a message. */
-    private static PlacementFormat<?> dialect(Value name) {
+    /** Looks up a dialect's format. The error does not list the dialects because there are too many. */
+    private static PlacementFormat<?> dialectFormat(Value name) {
         if (name instanceof Scalar scalar) {
             Optional<Dialect> known = Dialects.named(scalar.text());
             if (known.isPresent()) {
                 return new DialectFormat(known.get());
             }
-            String near = Spelling.nearest(scalar.text(), DIALECTS);
+            String suggestion = Spelling.nearest(scalar.text(), DIALECTS);
             throw name.isNot(
                     DialectFormat.FIELD,
                     "the name of a dialect",
-                    near == null ? ": choose one of those that clockwise dialects lists" : ": write " + near);
+                    suggestion == null ? ": run clockwise dialects to list them" : ": write " + suggestion);
         }
-        throw name.isNot(DialectFormat.FIELD, "the name of a dialect", ": write it as twemproxy-ketama");
+        throw name.isNot(DialectFormat.FIELD, "the name of a dialect", ": write a name such as twemproxy-ketama");
     }
 
-    /** How the placement of a rule is spelled, option by option, the type or dialect first. */
-    static List<String> words(PlacementRule rule) {
+    /** Returns the rule's options as YAML lines, starting with the type or dialect. */
+    static List<String> optionLines(PlacementRule rule) {
         return write(rule, DocumentFormat.YAML).lines();
     }
 
     /**
-     * The format that writes the rule.
+     * Returns the format for a rule.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if no format supports the rule
      */
     static PlacementFormat<?> of(PlacementRule rule) {
-        if (rule instanceof DialectRule named) {
-            return new DialectFormat(named.dialect());
+        if (rule instanceof DialectRule dialectRule) {
+            return new DialectFormat(dialectRule.dialect());
         }
         return ALL.stream()
                 .filter(format ->
-                        format.type().equals(rule.type()) && format.rules().isInstance(rule))
+                        format.type().equals(rule.type()) && format.ruleClass().isInstance(rule))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("a topology document of version "
-                        + TopologyReader.VERSION + " has no placement of type " + rule.type()
-                        + ": choose another rule; nothing was written"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "version " + TopologyReader.VERSION + " of the topology format does not support placement type "
+                                + rule.type() + ": choose another rule; nothing was written"));
     }
 
     static MappingWriter write(PlacementRule rule, DocumentFormat format) {
@@ -117,7 +119,7 @@ final class PlacementFormats {
     private static <R extends PlacementRule> MappingWriter write(
             PlacementFormat<R> placement, PlacementRule rule, DocumentFormat format) {
         MappingWriter options = new MappingWriter(format).text(placement.keyField(), placement.type());
-        placement.write(placement.rules().cast(rule), new OptionWriter(format, options));
+        placement.write(placement.ruleClass().cast(rule), new OptionWriter(format, options));
         return options;
     }
 }

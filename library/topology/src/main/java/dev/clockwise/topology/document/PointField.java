@@ -3,36 +3,39 @@ package dev.clockwise.topology.document;
 import dev.clockwise.Position;
 import java.util.List;
 
-/** A field of a node in which it names its own points. Immutable and thread-safe. */
+/**
+ * Reads and writes a node field that lists the node's points (ring positions, slots or buckets) explicitly. Immutable
+ * and thread-safe.
+ */
 interface PointField {
 
-    /** The greatest number of points that one node names one by one. */
+    /** The maximum number of points that one node may list individually. */
     int MAX_POINTS = 1_000_000;
 
     String name();
 
-    /** What placement takes the field, for messages. */
+    /** Describes the placement that uses this field, for error messages. */
     String placement();
 
-    /** The greatest number of points that one node names in this field. */
-    default int mostPoints() {
+    /** Returns the maximum number of points per node. */
+    default int maxPoints() {
         return MAX_POINTS;
     }
 
-    /** Whether each active node must have it where the placement takes it. */
+    /** Returns whether every active node must have this field if the placement uses it. */
     boolean isRequired();
 
     /**
-     * The points, distinct, in any order.
+     * Parses the field into distinct points, in no particular order.
      *
-     * @param what how messages name the value
+     * @param label describes the value in error messages
      */
-    List<Position> read(Object what, Value value);
+    List<Position> read(Object label, Value value);
 
     /**
-     * Writes what {@link #read} reads.
+     * Writes the field to a node's mapping.
      *
-     * @param points distinct and ascending, in the space of a placement that takes this field
+     * @param points distinct, ascending and within the placement's space
      */
     void write(List<Position> points, MappingWriter node);
 }

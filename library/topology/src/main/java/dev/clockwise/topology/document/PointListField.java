@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Points of any space as a list of integers.
+ * A node field that lists ring positions as integers.
  *
- * @param placement what placement takes the field, for messages
+ * @param placement describes the placement that uses this field, for error messages
  */
 record PointListField(String name, String placement) implements PointField {
 
@@ -23,32 +23,33 @@ record PointListField(String name, String placement) implements PointField {
     }
 
     @Override
-    public List<Position> read(Object what, Value value) {
+    public List<Position> read(Object label, Value value) {
         List<Position> points = new ArrayList<>();
         Set<Position> seen = new HashSet<>();
-        for (Value item : value.sequence(what).items()) {
-            Position point = point(what, item);
+        for (Value item : value.sequence(label).items()) {
+            Position point = parsePoint(label, item);
             if (!seen.add(point)) {
-                throw item.place().error(what + " must be distinct (" + item.shown() + " was given twice): remove one");
+                throw item.place()
+                        .error(label + " must be distinct (" + item.shown() + " was given twice): remove one");
             }
             points.add(point);
         }
         return points;
     }
 
-    private static Position point(Object what, Value item) {
-        if (item instanceof Scalar scalar && (scalar.quoted() || isPlainPoint(scalar.text()))) {
+    private static Position parsePoint(Object label, Value item) {
+        if (item instanceof Scalar scalar && (scalar.quoted() || isUnambiguousNumber(scalar.text()))) {
             try {
                 return Position.parse(scalar.text());
             } catch (IllegalArgumentException e) {
                 // Reported below, with the name of the node.
             }
         }
-        throw item.isNot(what, "integers from 0 to 2^128 - 1", ": write each as 12 or \"0xff\"");
+        throw item.isNot(label, "integers from 0 to 2^128 - 1", ": write each as 12 or \"0xff\"");
     }
 
-    /** Whether every reader takes the text for the same number. */
-    private static boolean isPlainPoint(String text) {
+    /** Returns whether all YAML parsers read the unquoted text as the same number. */
+    private static boolean isUnambiguousNumber(String text) {
         return text.startsWith("0x") || UnquotedText.isInteger(text);
     }
 

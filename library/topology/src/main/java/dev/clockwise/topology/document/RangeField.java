@@ -4,18 +4,18 @@ import dev.clockwise.Position;
 import java.util.List;
 
 /**
- * Numbers of slots or buckets, as {@link Ranges}. A node may own none.
+ * A node field that lists slot or bucket numbers as {@link Ranges}. A node may own none.
  *
- * @param placement what placement takes the field, for messages
+ * @param placement describes the placement that uses this field, for error messages
  */
 record RangeField(String name, String placement) implements PointField {
 
     static final RangeField SLOTS = new RangeField("slots", "a placement of type slot-table");
     static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump with the option buckets");
 
-    /** As many as the largest table has. */
+    /** Returns the size of the largest supported table. */
     @Override
-    public int mostPoints() {
+    public int maxPoints() {
         return 1 << 20;
     }
 
@@ -25,9 +25,9 @@ record RangeField(String name, String placement) implements PointField {
     }
 
     @Override
-    public List<Position> read(Object what, Value value) {
-        String text = value.text(what);
-        Ranges ranges = value.place().check(() -> Ranges.parse(what, text, mostPoints()), "");
+    public List<Position> read(Object label, Value value) {
+        String text = value.text(label);
+        Ranges ranges = value.place().check(() -> Ranges.parse(label, text, maxPoints()), "");
         return ranges.numbers().mapToObj(Position::of).toList();
     }
 

@@ -1,6 +1,6 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,21 +10,19 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A set of integers from 0 to 2^32 - 1 as ranges, spelled {@code 0-5460,10923-16383,7}: the same set has one spelling
- * in which it is written, and may be read from others. Immutable and thread-safe; takes memory by the number of
- * ranges.
+ * A set of integers from 0 to 2^32 - 1, stored as ranges and written like {@code 0-5460,10923-16383}. Memory use is
+ * proportional to the number of ranges. Immutable and thread-safe.
  *
- * @param ranges ascending, with gaps between them
+ * @param ranges ascending and non-adjacent
  */
 record Ranges(List<Range> ranges) {
 
-    /** The greatest integer. */
-    static final long GREATEST = 0xffff_ffffL;
+    static final long MAX_VALUE = 0xffff_ffffL;
 
     private static final Pattern RANGE = Pattern.compile("(0|[1-9][0-9]*)(?:-(0|[1-9][0-9]*))?");
-    private static final int DIGITS = 10;
+    private static final int MAX_DIGITS = 10;
 
-    /** The integers from {@code first} to {@code last}. */
+    /** The integers from {@code first} to {@code last}, inclusive. */
     record Range(long first, long last) {
         long count() {
             return last - first + 1;
@@ -37,79 +35,80 @@ record Ranges(List<Range> ranges) {
     }
 
     /**
-     * Reads ranges and single integers, separated by commas, in any order; none in an empty text.
+     * Parses comma-separated ranges and single integers, in any order. An empty string is the empty set.
      *
-     * @param what how messages name the text
-     * @param most how many integers there may be; checked without counting them out
-     * @throws IllegalArgumentException if one is misspelled, too great or there twice, or there are too many
+     * @param label describes the text in error messages
+     * @param maxCount the maximum number of integers, checked without expanding the ranges
+     * @throws IllegalArgumentException if an entry is malformed, too large or duplicated, or if there are too many
      */
-    static Ranges parse(Object what, String text, int most) {
+    static Ranges parse(Object label, String text, int maxCount) {
         List<Range> ranges = new ArrayList<>();
         long count = 0;
-        for (int at = 0; at < text.length(); ) {
-            int comma = text.indexOf(',', at);
-            Range range = range(what, text.substring(at, comma < 0 ? text.length() : comma));
+        for (int start = 0; start < text.length(); ) {
+            int comma = text.indexOf(',', start);
+            Range range = parseRange(label, text.substring(start, comma < 0 ? text.length() : comma));
             count += range.count();
-            if (count > most) {
-                throw new IllegalArgumentException(what + " must be at most " + most + " in number (was " + count
-                        + " up to " + range + "): name fewer");
+            if (count > maxCount) {
+                throw new IllegalArgumentException(label + " must have at most " + maxCount + " entries (was " + count
+                        + " up to " + range + "): list fewer");
             }
             ranges.add(range);
-            at = comma < 0 ? text.length() : comma + 1;
+            start = comma < 0 ? text.length() : comma + 1;
         }
         if (text.endsWith(",")) {
-            throw misspelled(what, "");
+            throw syntaxError(label, "");
         }
         ranges.sort(Comparator.comparingLong(Range::first));
-        requireDistinct(what, ranges);
-        return merged(ranges);
+        requireDistinct(label, ranges);
+        return mergeAdjacent(ranges);
     }
 
-    private static Range range(Object what, String text) {
+    private static Range parseRange(Object label, String text) {
         Matcher matcher = RANGE.matcher(text);
         if (!matcher.matches()) {
-            throw misspelled(what, text);
+            throw syntaxError(label, text);
         }
-        long first = number(what, matcher.group(1));
-        long last = matcher.group(2) == null ? first : number(what, matcher.group(2));
+        long first = parseNumber(label, matcher.group(1));
+        long last = matcher.group(2) == null ? first : parseNumber(label, matcher.group(2));
         if (first > last) {
             throw new IllegalArgumentException(
-                    what + " must ascend in each range (was " + first + "-" + last + "): write " + last + "-" + first);
+                    label + " must use ascending ranges (was " + first + "-" + last + "): write " + last + "-" + first);
         }
         return new Range(first, last);
     }
 
-    private static long number(Object what, String digits) {
-        long number = digits.length() > DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
-        if (number > GREATEST) {
+    private static long parseNumber(Object label, String digits) {
+        long number = digits.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
+        if (number > MAX_VALUE) {
             throw new IllegalArgumentException(
-                    what + " must be at most " + GREATEST + " (was " + Wording.brief(digits) + "): lower it");
+                    label + " must be at most " + MAX_VALUE + " (was " + Formatting.abbreviate(digits) + "): lower it");
         }
         return number;
     }
 
-    private static IllegalArgumentException misspelled(Object what, String text) {
-        return new IllegalArgumentException(what + " must be integers and ranges as in 0-5460,7 (was "
-                + Wording.quoted(text) + "): separate them by commas, without blanks, signs or leading zeros");
+    private static IllegalArgumentException syntaxError(Object label, String text) {
+        return new IllegalArgumentException(label + " must be integers and ranges as in 0-5460,7 (was "
+                + Formatting.quoted(text) + "): separate them by commas, without whitespace, signs or leading zeros");
     }
 
-    private static void requireDistinct(Object what, List<Range> ascending) {
+    private static void requireDistinct(Object label, List<Range> ascending) {
         for (int i = 1; i < ascending.size(); i++) {
-            Range before = ascending.get(i - 1);
+            Range previous = ascending.get(i - 1);
             Range range = ascending.get(i);
-            if (range.first <= before.last) {
-                throw new IllegalArgumentException(what + " must be distinct (" + range.first + " is in " + before
-                        + " and in " + range + "): name it once");
+            if (range.first <= previous.last) {
+                throw new IllegalArgumentException(label + " must be distinct (" + range.first + " is in " + previous
+                        + " and in " + range + "): list it once");
             }
         }
     }
 
-    /** The set of these integers. */
+    /** Creates a set from integers in ascending order. */
     static Ranges of(LongStream ascending) {
-        return merged(ascending.mapToObj(number -> new Range(number, number)).toList());
+        return mergeAdjacent(
+                ascending.mapToObj(number -> new Range(number, number)).toList());
     }
 
-    private static Ranges merged(List<Range> ascending) {
+    private static Ranges mergeAdjacent(List<Range> ascending) {
         List<Range> merged = new ArrayList<>();
         for (Range range : ascending) {
             int last = merged.size() - 1;
@@ -122,12 +121,12 @@ record Ranges(List<Range> ranges) {
         return new Ranges(List.copyOf(merged));
     }
 
-    /** The integers, ascending. */
+    /** Returns the integers in ascending order. */
     LongStream numbers() {
         return ranges.stream().flatMapToLong(range -> LongStream.rangeClosed(range.first, range.last));
     }
 
-    /** The one spelling in which the set is written. */
+    /** Returns the canonical text form. */
     @Override
     public String toString() {
         return ranges.stream().map(Range::toString).collect(Collectors.joining(","));

@@ -13,14 +13,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The section of a topology document that says which nodes are in sync. Movers and routers write it. A topology is
- * replicated only while its document has this section. Immutable.
+ * The section of a topology document that records which nodes are in sync. Movers and routers maintain it. A topology
+ * is replicated only while its document has this section. Immutable.
  *
- * @param placement the {@linkplain Topology#placementFingerprint fingerprint} of the topology that it describes
- * @param replicas on so many nodes each key is stored; 1 only during the move that begins replication
- * @param members the active nodes, in the order of their ids
- * @param next the active nodes after the move, as they will be at its switch; empty without a move
- * @param outages the failovers that may have left keys without an in-sync copy, oldest first; empty if every key has one
+ * @param placement the {@linkplain Topology#placementFingerprint fingerprint} of the topology that this section
+ *     describes
+ * @param replicas the replication factor; 1 only during the move that enables replication
+ * @param members the state of each active node, sorted by id
+ * @param next the members as they will be at the cutover of the current move; empty if no move is in progress
+ * @param outages the failovers that may have left keys without an in-sync copy, oldest first; empty if every key has
+ *     one
  */
 public record Replication(
         String placement, int replicas, List<Member> members, List<Member> next, List<Outage> outages) {
@@ -41,22 +43,22 @@ public record Replication(
         return members.stream().sorted(Comparator.comparing(Member::id)).toList();
     }
 
-    /** The section of a topology whose keys are stored on so many of these members each. */
+    /** Creates the section for a topology with the given replication factor and members. */
     public static Replication of(Topology topology, int replicas, List<Member> members) {
         return new Replication(topology.placementFingerprint().toString(), replicas, members, List.of());
     }
 
-    /** The member of that id, if the node is active. */
+    /** Returns the member with the given id, or empty if there is no such active node. */
     public Optional<Member> member(String id) {
-        return members.stream().filter(each -> each.id().equals(id)).findFirst();
+        return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** The members that are not in sync. */
+    /** Returns the members that are not in sync. */
     public List<Member> notInSync() {
-        return members.stream().filter(each -> !each.isInSync()).toList();
+        return members.stream().filter(member -> !member.isInSync()).toList();
     }
 
-    /** Returns how many members may be out of sync, whichever they are, while each key keeps an in-sync copy. */
+    /** Returns the number of arbitrary members that can be out of sync while every key keeps an in-sync copy. */
     public int tolerated() {
         return Math.min(replicas, members.size()) - 1;
     }
@@ -72,19 +74,22 @@ public record Replication(
     }
 
     /** Returns whether some preference list may consist of these members only. */
-    public boolean mayHoldAllCopies(Topology topology, List<Member> some) {
-        return maxCopiesOn(topology, some) > tolerated();
+    public boolean mayHoldAllCopies(Topology topology, List<Member> subset) {
+        return maxCopiesOn(topology, subset) > tolerated();
     }
 
-    /** Returns an upper bound on the copies of one key that these members hold. Copies lie in distinct zones first. */
-    public int maxCopiesOn(Topology topology, List<Member> some) {
-        long inRepeatedZones = Math.max(0, tolerated() + 1 - zones(topology, members));
-        return (int) Math.min(Math.min(some.size(), tolerated() + 1), zones(topology, some) + inRepeatedZones);
+    /**
+     * Returns an upper bound on how many copies of one key the given members store, given that copies are spread across
+     * zones first.
+     */
+    public int maxCopiesOn(Topology topology, List<Member> subset) {
+        long inRepeatedZones = Math.max(0, tolerated() + 1 - countZones(topology, members));
+        return (int) Math.min(Math.min(subset.size(), tolerated() + 1), countZones(topology, subset) + inRepeatedZones);
     }
 
     /** A node without a zone counts as a zone of its own. */
-    private static long zones(Topology topology, List<Member> some) {
-        return some.stream()
+    private static long countZones(Topology topology, List<Member> subset) {
+        return subset.stream()
                 .map(member -> topology.node(member.id())
                         .map(Node::zone)
                         .map(zone -> "zone " + zone)
@@ -99,7 +104,7 @@ public record Replication(
         for (Outage outage : outages) {
             List<Member> entries =
                     holderIds.stream().flatMap(id -> outage.member(id).stream()).toList();
-            // An outage that began while the keys were already unavailable says nothing about them.
+            // Skip outages that started while these keys were already unavailable.
             if (outage.since() > restoredAt && entries.size() == holderIds.size()) {
                 OptionalLong restored = entries.stream()
                         .filter(Member::isInSync)
@@ -114,17 +119,20 @@ public record Replication(
         return Optional.empty();
     }
 
-    /** This section with another state of one member. */
+    /** Returns a copy in which the member with the same id is replaced. */
     public Replication with(Member changed) {
-        return map(each -> each.id().equals(changed.id()) ? changed : each);
+        return map(member -> member.id().equals(changed.id()) ? changed : member);
     }
 
-    /** This section with other states of the members that are not in sync. */
+    /** Returns a copy with {@code change} applied to every member that is not in sync. */
     public Replication withNotInSync(UnaryOperator<Member> change) {
-        return map(each -> each.isInSync() ? each : change.apply(each));
+        return map(member -> member.isInSync() ? member : change.apply(member));
     }
 
-    /** This section after a member has failed. Hints count only while it is the one member that is not in sync. */
+    /**
+     * Returns a copy in which a member is marked as failed. Hints (records of missed writes) are valid only while a
+     * single member is out of sync.
+     */
     public Replication withFailed(Member failed, long version) {
         if (!failed.isInSync()) {
             return with(failed.withState(Member.State.OUT_OF_SYNC));
@@ -135,7 +143,10 @@ public record Replication(
                 .with(new Member(failed.id(), failed.incarnation(), Member.State.OUT_OF_SYNC, version, missing));
     }
 
-    /** Returns this section after members have failed in one version, with an outage if keys may lose their last copy. */
+    /**
+     * Returns a copy in which several members fail in the same version. Adds an outage if keys may lose their last
+     * in-sync copy.
+     */
     public Replication withFailed(Topology topology, List<Member> failed, long version) {
         Replication after = this;
         for (Member member : failed) {
@@ -144,20 +155,20 @@ public record Replication(
         if (failed.stream().noneMatch(Member::isInSync) || !mayHoldAllCopies(topology, after.notInSync())) {
             return after;
         }
-        Outage outage = new Outage(version, after.notInSync()).map(each -> each.withState(Member.State.OUT_OF_SYNC));
+        Outage outage = new Outage(version, after.notInSync()).map(entry -> entry.withState(Member.State.OUT_OF_SYNC));
         return after.withOutages(
                 Stream.concat(outages.stream(), Stream.of(outage)).toList());
     }
 
     /**
-     * Returns this section after the server of a member that is not in sync has restarted or was flushed.
+     * Returns a copy that records a restart or flush of a member that is not in sync.
      *
      * @param incarnation the server's new incarnation
      * @param loaded the incarnation of the data that the server loaded from disk; empty if it loaded none
      */
     public Replication withRestarted(String id, String incarnation, String loaded) {
         Member before = member(id).orElseThrow();
-        // A server that came back empty may have saved that emptiness, and loaded it again.
+        // A server that came back empty may since have saved and reloaded that empty data set.
         Predicate<Member> isEmpty = entry ->
                 loaded.isEmpty() || (entry.missing() == Member.Missing.ALL && loaded.equals(before.incarnation()));
         UnaryOperator<Member> update = entry -> entry.id().equals(id) && !entry.isInSync()
@@ -168,65 +179,72 @@ public record Replication(
     }
 
     /**
-     * Returns this section after a complete refill: the joining members are in sync, and so are the keys that it restored.
+     * Returns a copy that records a completed resync: joining members become in sync, and restored keys become
+     * available.
      *
-     * @param lossAccepted whether the refill also settled the keys whose last holders are down or have lost their data
+     * @param lossAccepted whether the resync also resolved the keys whose last holders are down or have lost their data
      */
     public Replication withPromoted(Topology topology, long version, boolean lossAccepted) {
-        Replication promoted =
-                withNotInSync(each -> each.isJoining() ? Member.inSync(each.id(), each.incarnation(), version) : each);
+        Replication promoted = withNotInSync(
+                member -> member.isJoining() ? Member.inSync(member.id(), member.incarnation(), version) : member);
         List<Outage> updated = outages.stream()
                 .map(outage -> outage.map(entry -> promoted.member(entry.id())
-                        .filter(now ->
-                                now.isInSync() && !entry.isInSync() && (lossAccepted || outage.hasCompleteCopy(now)))
-                        .map(now -> Member.inSync(entry.id(), entry.incarnation(), version))
+                        .filter(current -> current.isInSync()
+                                && !entry.isInSync()
+                                && (lossAccepted || outage.hasCompleteCopy(current)))
+                        .map(current -> Member.inSync(entry.id(), entry.incarnation(), version))
                         .orElse(entry)))
                 .toList();
-        return promoted.withOutages(withoutEnded(topology, updated));
+        return promoted.withOutages(pruneResolved(topology, updated));
     }
 
-    /** Keeps the outages that still affect keys, and those that {@link #outageOf} needs to skip one of them. */
-    private List<Outage> withoutEnded(Topology topology, List<Outage> all) {
+    /**
+     * Keeps the outages that still affect keys, plus any earlier ones that {@link #outageOf} needs in order to
+     * interpret them.
+     */
+    private List<Outage> pruneResolved(Topology topology, List<Outage> all) {
         Deque<Outage> kept = new ArrayDeque<>();
         for (int i = all.size() - 1; i >= 0; i--) {
             Outage outage = all.get(i);
             boolean open = outage.members().stream().anyMatch(outage::isLastHolder)
                     && mayHoldAllCopies(topology, outage.unresolved());
             Outage later = kept.peekFirst();
-            if (open || (later != null && outage.members().stream().anyMatch(each -> each.since() > later.since()))) {
+            if (open
+                    || (later != null
+                            && outage.members().stream().anyMatch(member -> member.since() > later.since()))) {
                 kept.addFirst(outage);
             }
         }
         return List.copyOf(kept);
     }
 
-    private Replication withOutages(List<Outage> other) {
-        return new Replication(placement, replicas, members, next, other);
+    private Replication withOutages(List<Outage> newOutages) {
+        return new Replication(placement, replicas, members, next, newOutages);
     }
 
-    /** This section during a move to these members. Refills end, and hints no longer count. */
-    public Replication movingTo(List<Member> after) {
+    /** Returns a copy for a move to the given members. Running resyncs are canceled and hints are invalidated. */
+    public Replication movingTo(List<Member> nextMembers) {
         UnaryOperator<Member> paused =
-                each -> each.isInSync() ? each : each.withoutHints().withState(Member.State.OUT_OF_SYNC);
+                member -> member.isInSync() ? member : member.withoutHints().withState(Member.State.OUT_OF_SYNC);
         return new Replication(
                 placement,
                 replicas,
                 map(paused).members,
-                after.stream().map(paused).toList(),
+                nextMembers.stream().map(paused).toList(),
                 outages);
     }
 
-    /** The section after a move that ends without a switch; empty if that move would have begun replication. */
+    /** Returns the section after a move is aborted, or empty if that move would have enabled replication. */
     Optional<Replication> withoutMove() {
         return replicas == 1
                 ? Optional.empty()
                 : Optional.of(new Replication(placement, replicas, members, List.of(), outages));
     }
 
-    /** The section after the switch, which is published as this version; empty if replication ends there. */
+    /** Returns the section after a cutover published as {@code version}, or empty if the move disables replication. */
     Optional<Replication> switchedTo(Topology after, long version) {
         List<Member> switched = next.stream()
-                .map(each -> new Member(each.id(), each.incarnation(), each.state(), version, each.missing()))
+                .map(member -> new Member(member.id(), member.incarnation(), member.state(), version, member.missing()))
                 .toList();
         return of(after, after.replicas(), switched).withoutMove();
     }
@@ -235,12 +253,12 @@ public record Replication(
         return new Replication(placement, replicas, members.stream().map(change).toList(), next, outages);
     }
 
-    /** Whether it describes these topologies. */
+    /** Returns whether this section matches the current topology and the move's target topology. */
     boolean describes(Topology topology, Optional<Topology> after) {
         return placement.equals(topology.placementFingerprint().toString())
                 && (replicas == 1 ? after.isPresent() : replicas == topology.replicas())
                 && areActiveIn(members, topology)
-                && after.map(each -> areActiveIn(next, each)).orElse(next.isEmpty());
+                && after.map(nextTopology -> areActiveIn(next, nextTopology)).orElse(next.isEmpty());
     }
 
     private static boolean areActiveIn(List<Member> members, Topology topology) {

@@ -14,8 +14,8 @@ final class ReplicationFormat {
 
     static final String FIELD = "replication";
 
-    private static final String MEMBER = "a member of replication";
-    private static final String OUTAGE_ENTRY = "an entry of outages";
+    private static final String MEMBER = "a replication member";
+    private static final String OUTAGE_ENTRY = "an outage entry";
     private static final List<String> MEMBER_FIELDS = List.of("id", "incarnation", "state", "since", "missing");
 
     private ReplicationFormat() {}
@@ -28,13 +28,13 @@ final class ReplicationFormat {
         return new Replication(
                 fields.require(FIELD, "placement").text("placement"),
                 (int) fields.require(FIELD, "replicas").integer("replicas", 1, Topology.MAX_REPLICAS),
-                members(fields.require(FIELD, "members"), "members"),
-                next == null ? List.of() : members(next, "next"),
-                outages == null ? List.of() : outages(outages));
+                readMembers(fields.require(FIELD, "members"), "members"),
+                next == null ? List.of() : readMembers(next, "next"),
+                outages == null ? List.of() : readOutages(outages));
     }
 
-    /** The list is flat: each entry is a member with the version of its outage. */
-    private static List<Outage> outages(Value list) {
+    /** Reads the flat outage list, in which each entry is a member tagged with the version of its outage. */
+    private static List<Outage> readOutages(Value list) {
         Map<Long, List<Member>> byVersion = new TreeMap<>();
         for (Value item : list.sequence("outages").items()) {
             Mapping fields = item.mapping(OUTAGE_ENTRY);
@@ -42,56 +42,58 @@ final class ReplicationFormat {
                     OUTAGE_ENTRY,
                     Stream.concat(Stream.of("outage"), MEMBER_FIELDS.stream()).toList());
             long version = fields.require(OUTAGE_ENTRY, "outage").integer("outage", 1, Long.MAX_VALUE);
-            byVersion.computeIfAbsent(version, unused -> new ArrayList<>()).add(member(fields));
+            byVersion.computeIfAbsent(version, unused -> new ArrayList<>()).add(readMember(fields));
         }
         return byVersion.entrySet().stream()
-                .map(each -> new Outage(each.getKey(), each.getValue()))
+                .map(entry -> new Outage(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    private static List<Member> members(Value list, String name) {
+    private static List<Member> readMembers(Value list, String name) {
         return list.sequence(name).items().stream()
                 .map(item -> {
                     Mapping fields = item.mapping(MEMBER);
                     fields.allow(MEMBER, MEMBER_FIELDS);
-                    return member(fields);
+                    return readMember(fields);
                 })
                 .toList();
     }
 
-    private static Member member(Mapping fields) {
+    private static Member readMember(Mapping fields) {
         Value missing = fields.find("missing");
         String id = fields.require(MEMBER, "id").text("id");
         String incarnation = fields.require(MEMBER, "incarnation").text("incarnation");
-        Member.State state = oneOf(fields.require(MEMBER, "state"), "state", Member.State.values(), Member.State::word);
+        Member.State state =
+                readEnum(fields.require(MEMBER, "state"), "state", Member.State.values(), Member.State::word);
         long since = fields.require(MEMBER, "since").integer("since", 0, Long.MAX_VALUE);
-        Member.Missing lacks = missing == null
+        Member.Missing missingData = missing == null
                 ? Member.Missing.NOTHING
-                : oneOf(missing, "missing", Member.Missing.values(), Member.Missing::word);
+                : readEnum(missing, "missing", Member.Missing.values(), Member.Missing::word);
         try {
-            return new Member(id, incarnation, state, since, lacks);
+            return new Member(id, incarnation, state, since, missingData);
         } catch (IllegalArgumentException e) {
             throw fields.place().error(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static <T> T oneOf(Value value, String name, T[] all, Function<T, String> spelling) {
-        List<String> words = Stream.of(all).map(spelling).toList();
-        return all[words.indexOf(value.word(name, words))];
+    private static <T> T readEnum(Value value, String name, T[] constants, Function<T, String> toName) {
+        List<String> names = Stream.of(constants).map(toName).toList();
+        return constants[names.indexOf(value.word(name, names))];
     }
 
-    /** The value of the field, with one member a line. */
+    /** Serializes the section with one member per line. */
     static String write(Replication section, DocumentFormat format) {
         MappingWriter fields = new MappingWriter(format)
                 .quotedText("placement", section.placement())
                 .number("replicas", section.replicas())
-                .plain("members", write(section.members(), format));
+                .raw("members", write(section.members(), format));
         if (!section.next().isEmpty()) {
-            fields.plain("next", write(section.next(), format));
+            fields.raw("next", write(section.next(), format));
         }
-        // Release 1.0 refuses this field. It must, because it would serve the keys that an outage makes unavailable.
+        // Release 1.0 rejects this field. That is intended: it would otherwise serve keys that an outage makes
+        // unavailable.
         if (!section.outages().isEmpty()) {
-            fields.plain(
+            fields.raw(
                     "outages",
                     sequence(
                             section.outages().stream()

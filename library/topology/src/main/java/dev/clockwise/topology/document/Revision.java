@@ -1,7 +1,7 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Topology;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,15 +12,17 @@ import java.util.TreeSet;
 import java.util.zip.CRC32;
 
 /**
- * All that one topology document says. Immutable.
+ * The complete content of a topology document: a topology, its version, and the state of any move (resharding) in
+ * progress. Immutable.
  *
- * @param version rises with every publish; the epoch of the topology rises only with who owns what
- * @param topology who owns the keys now
- * @param state how far a move has come
- * @param next who owns the keys after the move; present unless the state is plain
- * @param deadline from when anybody may end the hold; present while holding, and while keys are held
- * @param held the {@linkplain #digest digests} of big keys whose writes must wait while they are copied; sorted
- * @param replication which nodes are in sync; empty if each key is stored at its owner only
+ * @param version increases with every publish, whereas the topology's epoch increases only when key ownership changes
+ * @param topology the topology that currently owns the keys
+ * @param state the phase of the move, if any
+ * @param next the topology after the move; present unless the state is {@code PLAIN}
+ * @param deadline the time after which any process may release paused requests; present while the state is
+ *     {@code HOLDING} or {@code held} is not empty
+ * @param held the sorted {@linkplain #digest digests} of large keys whose writes are paused while they are copied
+ * @param replication which nodes are in sync; empty if each key is stored only on its owner
  */
 public record Revision(
         long version,
@@ -31,22 +33,22 @@ public record Revision(
         List<Long> held,
         Optional<Replication> replication) {
 
-    /** How far a move has come. */
+    /** The phase of a move. */
     public enum State {
-        /** No keys move. */
+        /** No move is in progress. */
         PLAIN,
-        /** Keys are copied to their next owners. Their present owners serve them. */
+        /** Keys are being copied to their new owners while the current owners keep serving them. */
         COPYING,
-        /** Commands for the keys that move must wait for the switch. */
+        /** Commands for moving keys are paused until the cutover. */
         HOLDING;
 
-        /** The state as documents spell it. */
+        /** Returns the name used in topology documents. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Refuses parts that do not fit together. */
+    /** Checks that the components are consistent with each other. */
     public Revision {
         if (version < 0) {
             throw new IllegalArgumentException("version must be 0 or more (was " + version + ")");
@@ -63,7 +65,7 @@ public record Revision(
         }
     }
 
-    /** A revision that is not replicated. */
+    /** Creates a revision without replication. */
     public Revision(
             long version,
             Topology topology,
@@ -74,26 +76,27 @@ public record Revision(
         this(version, topology, state, next, deadline, held, Optional.empty());
     }
 
-    private static void requireField(String field, State state, boolean needed, boolean present) {
-        if (needed != present) {
-            throw new IllegalArgumentException("state " + state.word() + (needed ? " must have " : " must not have ")
-                    + field + (needed ? ": add it" : ": remove it") + ", or change the state");
+    private static void requireField(String field, State state, boolean required, boolean present) {
+        if (required != present) {
+            throw new IllegalArgumentException("state " + state.word() + (required ? " must have " : " must not have ")
+                    + field + (required ? ": add it" : ": remove it") + ", or change the state");
         }
     }
 
-    /** A plain revision whose version is the epoch, as in a document that names no version. */
+    /** Creates a {@code PLAIN} revision whose version equals the epoch, as in a document without a version field. */
     public static Revision of(Topology topology) {
         return of(topology.epoch(), topology);
     }
 
-    /** A plain revision. */
+    /** Creates a {@code PLAIN} revision with the given version. */
     public static Revision of(long version, Topology topology) {
         return new Revision(version, topology, State.PLAIN, Optional.empty(), Optional.empty(), List.of());
     }
 
     /**
-     * The plain revision that follows this one. The epoch of {@code changed} is ignored: the present epoch stays if the
-     * placement fingerprint stays, and else rises by one. Replication stays as it is.
+     * Returns the next revision, in state {@code PLAIN}, with the given topology. The epoch of {@code changed} is
+     * ignored: the current epoch is kept if the placement fingerprint is unchanged and incremented otherwise. Member
+     * states are preserved.
      */
     public Revision then(Topology changed) {
         boolean sameOwners = changed.placementFingerprint().equals(topology.placementFingerprint());
@@ -101,47 +104,56 @@ public record Revision(
                 .withReplication(replication.flatMap(Replication::withoutMove));
     }
 
-    /** The plain revision that follows this one with other states of its nodes. It ends a move without a switch. */
+    /**
+     * Returns the next revision, in state {@code PLAIN}, with the given member states. This aborts any move in
+     * progress.
+     */
     public Revision thenMembers(Replication section) {
         return then(topology).withReplication(section.withoutMove());
     }
 
-    /** The plain revision that follows this holding one, and switches to the next topology. */
+    /** Returns the revision that completes the cutover from this {@code HOLDING} revision to the next topology. */
     public Revision thenSwitched() {
         Topology after = next.orElseThrow();
         return then(after).withReplication(replication.flatMap(section -> section.switchedTo(after, nextVersion())));
     }
 
-    /** The revision that follows this one and begins to copy keys to their owners in {@code target}. */
+    /** Returns the next revision, which starts copying keys to their owners in {@code target}. */
     public Revision thenCopying(Topology target) {
         Optional<Topology> after = Optional.of(target.withEpoch(topology.nextEpoch()));
         return new Revision(nextVersion(), topology, State.COPYING, after, Optional.empty(), List.of(), replication);
     }
 
-    /** The revision that follows this copying one and holds the writes of some keys: at least one, and only these. */
+    /**
+     * Returns the next {@code COPYING} revision, which pauses writes to exactly the given keys. At least one key is
+     * required.
+     */
     public Revision thenPausing(Collection<byte[]> keys, Instant until) {
         List<Long> digests = keys.stream().map(Revision::digest).toList();
         return new Revision(nextVersion(), topology, State.COPYING, next, Optional.of(until), digests, replication);
     }
 
-    /** What a document names a held key by: the CRC-32 of all its bytes. Another key with that digest only waits too. */
+    /**
+     * Returns the CRC-32 that identifies a key in {@link #held}. A collision is harmless: writes to the other key are
+     * paused too.
+     */
     public static long digest(byte[] key) {
-        CRC32 sum = new CRC32();
-        sum.update(key);
-        return sum.getValue();
+        CRC32 crc = new CRC32();
+        crc.update(key);
+        return crc.getValue();
     }
 
-    /** Whether {@link #held} names a key. */
+    /** Returns whether the key's digest is in {@link #held}. */
     public boolean isHeld(byte[] key) {
         return !held.isEmpty() && Collections.binarySearch(held, digest(key)) >= 0;
     }
 
-    /** The revision that follows this copying one and holds the keys that move. */
+    /** Returns the revision that follows this {@code COPYING} revision and pauses commands for all moving keys. */
     public Revision thenHolding(Instant until) {
         return new Revision(nextVersion(), topology, State.HOLDING, next, Optional.of(until), List.of(), replication);
     }
 
-    /** Whether this revision is the switch of the move that {@code previous} holds. */
+    /** Returns whether this revision is the cutover that follows the {@code HOLDING} revision {@code previous}. */
     public boolean completes(Revision previous) {
         return state == State.PLAIN
                 && previous.state == State.HOLDING
@@ -149,40 +161,44 @@ public record Revision(
                 && previous.next.orElseThrow().withEpoch(topology.epoch()).equals(topology);
     }
 
-    /** The same under another version. */
-    public Revision withVersion(long other) {
-        return new Revision(other, topology, state, next, deadline, held, replication);
+    /** Returns a copy with the given version. */
+    public Revision withVersion(long newVersion) {
+        return new Revision(newVersion, topology, state, next, deadline, held, replication);
     }
 
-    /** The same with another topology. */
-    public Revision withTopology(Topology other) {
-        return new Revision(version, other, state, next, deadline, held, replication);
+    /** Returns a copy with the given topology. */
+    public Revision withTopology(Topology newTopology) {
+        return new Revision(version, newTopology, state, next, deadline, held, replication);
     }
 
-    /** The same with another section, or with none. */
-    public Revision withReplication(Optional<Replication> other) {
-        return new Revision(version, topology, state, next, deadline, held, other);
+    /** Returns a copy with the given replication section, which may be absent. */
+    public Revision withReplication(Optional<Replication> newReplication) {
+        return new Revision(version, topology, state, next, deadline, held, newReplication);
     }
 
-    /** On how many nodes routers store each key. That is 1 without replication, whatever the topology says. */
+    /**
+     * Returns the number of nodes on which routers store each key. Without a replication section this is 1, regardless
+     * of {@link Topology#replicas}.
+     */
     public int storedReplicas() {
         return replication.map(Replication::replicas).orElse(1);
     }
 
-    /** The same after the move that is under way. */
+    /** Returns the value that {@link #storedReplicas} will have after the current move. */
     public int nextStoredReplicas() {
         return replication.isPresent() && next.isPresent() ? next.get().replicas() : storedReplicas();
     }
 
-    /** Whether the replication section describes this topology, or there is none. */
+    /** Returns whether the replication section is absent or matches the topology. */
     public boolean replicationFits() {
         return replication.map(section -> section.describes(topology, next)).orElse(true);
     }
 
     /**
-     * Refuses a replicated revision whose placement was changed without a move. A node that lacks keys would serve them.
+     * Rejects a replicated revision whose placement was changed without a move, since nodes would then serve keys they
+     * do not have.
      *
-     * @throws IllegalArgumentException if the section describes another topology
+     * @throws IllegalArgumentException if the replication section describes a different topology
      */
     public void requireReplicationFits() {
         if (!replicationFits()) {
@@ -192,21 +208,21 @@ public record Revision(
     }
 
     /**
-     * Refuses to end replication without a move. A node that is out of sync would serve old values.
+     * Rejects disabling replication without a move, since an out-of-sync node would then serve stale values.
      *
-     * @throws IllegalArgumentException if this revision lacks the section of the one before it
+     * @throws IllegalArgumentException if this revision drops the replication section of the previous one
      */
-    public void requireReplicationKept(Revision before) {
-        if (before.storedReplicas() > 1 && replication.isEmpty() && !completes(before)) {
-            throw new IllegalArgumentException("version " + before.version() + " is replicated, and version " + version
-                    + " lacks its replication section: keep the section, or run clockwise move --replicas 1");
+    public void requireReplicationKept(Revision previous) {
+        if (previous.storedReplicas() > 1 && replication.isEmpty() && !completes(previous)) {
+            throw new IllegalArgumentException("version " + previous.version() + " is replicated, and version "
+                    + version + " lacks its replication section: keep the section, or run clockwise move --replicas 1");
         }
     }
 
     private long nextVersion() {
         if (version == Long.MAX_VALUE) {
-            throw new IllegalStateException("a topology at the last version, " + version + ", cannot change: "
-                    + Wording.startLower("version") + "; the topology is unchanged");
+            throw new IllegalStateException("a topology at the maximum version, " + version + ", cannot change: "
+                    + Formatting.resetInstructions("version") + "; the topology is unchanged");
         }
         return version + 1;
     }

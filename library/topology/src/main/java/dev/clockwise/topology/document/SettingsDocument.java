@@ -4,24 +4,24 @@ import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.file.Path;
 
 /**
- * Reads a document of Clockwise that is not a topology, such as the server document. It is as strict as the reader of
- * topologies and needs the same version in the field {@code clockwise}. No message shows a value that could be a secret.
+ * Parses Clockwise documents other than topologies, such as the router's configuration file. Parsing is as strict as
+ * for topologies and requires the same format version in the {@code clockwise} field. Error messages never quote a
+ * value that could be a secret.
  *
- * <p>All methods are thread-safe. Reading takes O(bytes) time, and memory in proportion to the document.
+ * <p>Thread-safe. Time and memory are linear in the document size.
  */
 public final class SettingsDocument {
 
-    /** So deep may collections lie in each other. */
+    /** The maximum nesting depth of collections. */
     private static final int MAX_DEPTH = 8;
 
     private SettingsDocument() {}
 
     /**
-     * The fields of a file.
+     * Reads a file and returns its top-level mapping.
      *
-     * @param kind what messages call such documents, as in "a server document"
-     * @throws DocumentException if the file cannot be read, or holds no such document; its message begins with the path as
-     *     given
+     * @param kind describes the document type in error messages, such as "a server document"
+     * @throws DocumentException if the file is unreadable or invalid; the message starts with the given path
      */
     public static Mapping read(Path file, String kind) {
         String name = file.toString();
@@ -29,19 +29,19 @@ public final class SettingsDocument {
     }
 
     /**
-     * The fields of a document.
+     * Parses a document and returns its top-level mapping.
      *
-     * @param name what messages call the document
-     * @param kind what messages call such documents
-     * @throws DocumentException if it is malformed, no mapping, or of another version
+     * @param name the document name to use in error messages
+     * @param kind describes the document type in error messages
+     * @throws DocumentException if the document is malformed, is not a mapping, or has an unsupported format version
      */
     public static Mapping parse(String document, String name, String kind) {
-        return Tokens.read(document, name, DocumentKind.SETTINGS, tokens -> fields(tokens.get(), kind));
+        return Tokens.read(document, name, DocumentKind.SETTINGS, tokens -> readRoot(tokens.get(), kind));
     }
 
-    private static Mapping fields(Tokens tokens, String kind) {
+    private static Mapping readRoot(Tokens tokens, String kind) {
         ValueReader values = new ValueReader(tokens, MAX_DEPTH);
-        String remedy = ": begin it with clockwise: " + TopologyReader.VERSION;
+        String remedy = ": start it with clockwise: " + TopologyReader.VERSION;
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
             throw root.place().error(kind + " must not be empty" + remedy);

@@ -8,7 +8,10 @@ import dev.clockwise.placement.SlotTableRule;
 import java.util.List;
 import java.util.Optional;
 
-/** A table of slots, which nodes name; that of Redis Cluster where no option says otherwise. */
+/**
+ * Reads and writes the {@code slot-table} placement, in which each node lists its slots. The defaults match Redis
+ * Cluster.
+ */
 final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
 
     SlotTableFormat() {
@@ -26,9 +29,9 @@ final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
         int slots = options.integer("slots", 1, SlotTableRule.MAX_SLOTS, SlotTableRule.REDIS_CLUSTER.slots());
         HashFunction function = options.function("hash", cluster.function());
         DigestCut cut = options.cut("cut", function);
-        boolean ofCluster = !options.has("hash") && !options.has("tag");
+        boolean useClusterTag = !options.has("hash") && !options.has("tag");
         PositionHash keyHash = options.withTagPrefixes(PositionHash.of(function, cut, Space.modulus(slots)))
-                .withTag(ofCluster ? cluster.tag() : options.tag());
+                .withTag(useClusterTag ? cluster.tag() : options.tag());
         return options.check("slots", () -> new SlotTableRule(keyHash));
     }
 

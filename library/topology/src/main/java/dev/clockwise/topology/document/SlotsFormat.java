@@ -4,7 +4,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
 import java.math.BigDecimal;
 
-/** Rendezvous compiled to a table. */
+/** Reads and writes the {@code slots} placement: rendezvous hashing precomputed into a lookup table. */
 final class SlotsFormat extends PlacementFormat<SlotsRule> {
 
     SlotsFormat() {

@@ -1,10 +1,10 @@
 package dev.clockwise.topology.document;
 
 /**
- * A token of a document: names of fields, and values that are no collections, are scalars.
+ * A YAML or JSON token. Field names and non-collection values are both scalars.
  *
- * @param text of a scalar, unescaped; else empty
- * @param quoted whether a scalar was written in quotes
+ * @param text the unescaped text of a scalar; empty for other kinds
+ * @param quoted whether a scalar was quoted
  */
 record Token(Kind kind, String text, boolean quoted, Place place) {
 
@@ -16,15 +16,15 @@ record Token(Kind kind, String text, boolean quoted, Place place) {
         SCALAR("a value"),
         END("the end of the document");
 
-        private final String words;
+        private final String description;
 
-        Kind(String words) {
-            this.words = words;
+        Kind(String description) {
+            this.description = description;
         }
 
         @Override
         public String toString() {
-            return words;
+            return description;
         }
     }
 

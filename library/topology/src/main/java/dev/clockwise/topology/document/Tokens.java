@@ -3,52 +3,51 @@ package dev.clockwise.topology.document;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * The tokens of one document, well nested, of which {@link Token.Kind#END} is the last. Not thread-safe.
- */
+/** A stream of properly nested tokens from one document, ending with {@link Token.Kind#END}. Not thread-safe. */
 interface Tokens {
 
     /**
-     * Reads one of our own documents, with or without a byte order mark. If it fails and has no-break spaces, it is read
-     * again with spaces between its tokens. So a document that is valid as it stands never changes its meaning.
+     * Parses a Clockwise document, ignoring any byte order mark. If parsing fails, it is retried with no-break spaces
+     * between tokens replaced by ordinary spaces. Replacing them only on failure ensures that a valid document never
+     * changes meaning.
      *
-     * @param name what messages call the document
-     * @param reader is given the tokens, which it may ask for several times
-     * @throws DocumentException if it is no plain text, or the reader refuses it
+     * @param name the document name to use in error messages
+     * @param reader consumes the tokens; each call to the supplier starts a new stream
+     * @throws DocumentException if the document is not plain text or the reader rejects it
      */
     static <T> T read(String document, String name, DocumentKind kind, Function<Supplier<Tokens>, T> reader) {
-        String text = DocumentText.withoutMark(document);
+        String text = DocumentText.stripByteOrderMark(document);
         try {
             return reader.apply(() -> of(text, name, kind));
         } catch (DocumentException e) {
-            String spaced = BetweenTokens.withoutNoBreakSpaces(text);
-            if (spaced.equals(text)) {
+            String normalized = SeparatorNormalizer.withoutNoBreakSpaces(text);
+            if (normalized.equals(text)) {
                 throw e;
             }
-            return reader.apply(() -> of(spaced, name, kind));
+            return reader.apply(() -> of(normalized, name, kind));
         }
     }
 
     private static Tokens of(String document, String name, DocumentKind kind) {
         DocumentFormat format =
                 JsonTokens.beginsWithComment(document) ? DocumentFormat.JSON : DocumentFormat.of(document);
-        String text = format == DocumentFormat.YAML ? BetweenTokens.withoutStrayBytes(document) : document;
+        String text = format == DocumentFormat.YAML ? SeparatorNormalizer.withoutInvalidBytes(document) : document;
         DocumentText.requireText(text, name);
         return of(text, name, kind, format);
     }
 
-    /** The tokens of a plain text in a given format. */
+    /** Creates a token stream for text in the given format. */
     static Tokens of(String text, String name, DocumentKind kind, DocumentFormat format) {
         return switch (format) {
-            case YAML -> new YamlTokens(BetweenTokens.withoutTabs(text), name, kind);
+            case YAML -> new YamlTokens(SeparatorNormalizer.withoutTabs(text), name, kind);
             case JSON -> new JsonTokens(text, name, kind);
         };
     }
 
     /**
-     * The next token.
+     * Returns the next token.
      *
-     * @throws DocumentException if the document breaks the rules of its format
+     * @throws DocumentException on a syntax error
      */
     Token next();
 }

@@ -7,70 +7,70 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and writes topologies as documents, version 1 of the format: YAML or JSON, specified in
+ * Reads and writes topology documents in YAML or JSON. Version 1 of the format is specified in
  * {@code docs/formats/topology-v1.md}.
  *
- * <p>Reading is strict: whatever is unknown, misspelled, doubled, ambiguous, out of range or cannot be placed is an
- * error that names the line. Reading what was written gives an equal topology, and writing that again the same bytes.
+ * <p>Parsing is strict: unknown, duplicate, ambiguous or out-of-range fields, and nodes that cannot be placed, are
+ * reported with their line number. Documents round-trip: parsing a written document gives an equal topology, and
+ * writing that gives identical bytes.
  *
- * <p>All methods are thread-safe. Reading takes O(bytes) time, and memory in proportion to the document.
+ * <p>Thread-safe. Parsing time and memory are linear in the document size.
  */
 public final class TopologyDocument {
 
-    /** The greatest size of a document, in bytes of UTF-8. */
+    /** The maximum document size, in UTF-8 bytes. */
     public static final int MAX_BYTES = 64 << 20;
 
-    /** The greatest number of nodes in a document. */
+    /** The maximum number of nodes in a document. */
     public static final int MAX_NODES = 1_000_000;
 
-    /** The greatest number of points that the nodes of a document name together. */
+    /** The maximum total number of explicit points in a document. */
     public static final int MAX_POINTS = 4_000_000;
 
     private TopologyDocument() {}
 
     /**
-     * The topology in a file.
+     * Reads a topology from a file.
      *
-     * @throws DocumentException if the file cannot be read, or holds no topology; its message begins with the path as
-     *     given
+     * @throws DocumentException if the file is unreadable or invalid; the message starts with the given path
      */
     public static Topology read(Path file) {
         return parse(DocumentFile.read(file), file.toString());
     }
 
     /**
-     * The topology in a document of UTF-8 or UTF-16, with or without a byte order mark, plain or in gzip.
+     * Parses a topology from UTF-8 or UTF-16 bytes, which may have a byte order mark and may be gzip-compressed.
      *
-     * @param name what messages call the document
-     * @throws DocumentException if it holds no topology
+     * @param name the document name to use in error messages
+     * @throws DocumentException if the document is invalid
      */
     public static Topology parse(byte[] document, String name) {
         return parseRevision(document, name).topology();
     }
 
     /**
-     * All that a file says: also its version, state and next topology.
+     * Reads a complete revision from a file, including its version and move state.
      *
-     * @throws DocumentException if the file cannot be read, or holds no topology
+     * @throws DocumentException if the file is unreadable or invalid
      */
     public static Revision readRevision(Path file) {
         return parseRevision(DocumentFile.read(file), file.toString());
     }
 
     /**
-     * All that the bytes of a document say: also its version, state and next topology.
+     * Parses a complete revision, including its version and move state.
      *
-     * @throws DocumentException if it holds no topology
+     * @throws DocumentException if the document is invalid
      */
     public static Revision parseRevision(byte[] document, String name) {
         return parseText(DocumentText.decode(document, name), name);
     }
 
     /**
-     * The topology in a document.
+     * Parses a topology from a string.
      *
-     * @param name what messages call the document
-     * @throws DocumentException if it holds no topology
+     * @param name the document name to use in error messages
+     * @throws DocumentException if the document is invalid
      */
     public static Topology parse(String document, String name) {
         if (document.length() > MAX_BYTES) {
@@ -81,46 +81,47 @@ public final class TopologyDocument {
 
     private static Revision parseText(String document, String name) {
         return Tokens.read(document, name, DocumentKind.TOPOLOGY, tokens -> {
-            if (document.length() >= NodeCensus.SHORTEST) {
-                NodeCensus.require(tokens.get());
+            if (document.length() >= NodeLimitChecker.MIN_CHECKED_LENGTH) {
+                NodeLimitChecker.check(tokens.get());
             }
             return new TopologyReader(tokens.get()).read();
         });
     }
 
     /**
-     * The document of a topology: one node a line, in the order of their ids, fields that have their defaults left out.
+     * Serializes a topology with one node per line, sorted by id. Fields with default values are omitted.
      *
-     * @throws IllegalArgumentException if it could not be read back: its rule is of a kind that this version of the
-     *     format does not know, or cannot place its nodes
+     * @throws IllegalArgumentException if the result could not be read back, because the format does not support the
+     *     rule or the rule cannot place the nodes
      */
     public static String write(Topology topology, DocumentFormat format) {
         return write(Revision.of(topology), format);
     }
 
-    /** The document of a revision. A version that equals the epoch is left out. */
+    /** Serializes a revision. The version is omitted if it equals the epoch. */
     public static String write(Revision revision, DocumentFormat format) {
         return new TopologyWriter(format).write(revision);
     }
 
     /**
-     * The options of a rule as documents spell them, one each, such as {@code points: 320}; those that have their
-     * defaults are left out, and so are type and dialect.
+     * Returns a rule's options in document syntax, such as {@code points: 320}. The type, the dialect and options with
+     * default values are omitted.
      *
-     * @throws IllegalArgumentException if there is no placement of its type
+     * @throws IllegalArgumentException if the format does not support the rule
      */
     public static List<String> options(PlacementRule rule) {
-        List<String> words = PlacementFormats.words(rule);
-        return List.copyOf(words.subList(1, words.size()));
+        List<String> lines = PlacementFormats.optionLines(rule);
+        return List.copyOf(lines.subList(1, lines.size()));
     }
 
-    /** The names that placements can have in a document: types, then dialects. */
+    /** Returns all placement names valid in a document: types first, then dialects. */
     public static List<String> placements() {
         return PlacementFormats.NAMES;
     }
 
     /**
-     * The field of nodes in which documents keep the points that they name under a rule; empty where they name none.
+     * Returns the name of the node field that lists explicit points under a rule, or empty if the rule does not use
+     * explicit points.
      */
     public static Optional<String> pointField(PlacementRule rule) {
         return rule.spaceOfGivenPoints().isPresent()

@@ -9,7 +9,7 @@ import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole document, node by node. For one use, by one thread. */
+/** Parses a topology document, one node at a time. Single-use and not thread-safe. */
 final class TopologyReader {
 
-    /** The version of the format that is read and written. */
+    /** The supported format version. */
     static final int VERSION = 1;
 
-    private static final String OWNER = "a topology document";
+    private static final String DESCRIPTION = "a topology document";
     static final List<String> FIELDS = List.of(
             "clockwise",
             "version",
@@ -42,21 +42,21 @@ final class TopologyReader {
     private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
 
     private final ValueReader values;
-    private final Map<String, Place> seen = new LinkedHashMap<>();
-    private final List<PlacedNode> nodes = new ArrayList<>();
-    private final Map<String, Place> ids = new HashMap<>();
-    /** Nodes that stand before the placement, which says how they are read. */
-    private final List<Mapping> waiting = new ArrayList<>();
+    private final Map<String, Place> seenFields = new LinkedHashMap<>();
+    private final List<ParsedNode> nodes = new ArrayList<>();
+    private final Map<String, Place> idLocations = new HashMap<>();
+    /** Nodes that appear before the placement section. They cannot be parsed until the placement is known. */
+    private final List<Mapping> deferredNodes = new ArrayList<>();
 
     private PlacementRule rule = RingRule.NATIVE;
     private PlacementFormat<?> format = PlacementFormats.of(rule);
-    private int points;
+    private int pointCount;
     private long epoch = 1;
     private int replicas = 1;
 
     private @Nullable Long version;
     private Revision.State state = Revision.State.PLAIN;
-    private Optional<Topology> following = Optional.empty();
+    private Optional<Topology> nextTopology = Optional.empty();
     private Optional<Instant> deadline = Optional.empty();
     private List<Long> held = List.of();
     private Optional<Replication> replication = Optional.empty();
@@ -72,19 +72,19 @@ final class TopologyReader {
     Revision read() {
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
-            throw root.place().error(OWNER + " must not be empty: begin it with clockwise: " + VERSION);
+            throw root.place().error(DESCRIPTION + " must not be empty: start it with clockwise: " + VERSION);
         }
         if (root.kind() != Token.Kind.MAPPING) {
-            throw values.read(root).isNot(OWNER, "a mapping", ": begin it with clockwise: " + VERSION);
+            throw values.read(root).isNot(DESCRIPTION, "a mapping", ": start it with clockwise: " + VERSION);
         }
-        readFields(root, OWNER, FIELDS, List.of("clockwise", "nodes"));
+        readFields(root, DESCRIPTION, FIELDS, List.of("clockwise", "nodes"));
         values.requireEnd();
-        Topology topology = topology(root.place());
+        Topology topology = buildTopology(root.place());
         try {
             return new Revision(
-                    version == null ? epoch : version, topology, state, following, deadline, held, replication);
+                    version == null ? epoch : version, topology, state, nextTopology, deadline, held, replication);
         } catch (IllegalArgumentException e) {
-            Place place = seen.getOrDefault("state", seen.getOrDefault("next", root.place()));
+            Place place = seenFields.getOrDefault("state", seenFields.getOrDefault("next", root.place()));
             throw place.error(String.valueOf(e.getMessage()), e);
         }
     }
@@ -95,36 +95,36 @@ final class TopologyReader {
             values.read(start).mapping("next");
         }
         readFields(start, "next", NEXT_FIELDS, List.of("epoch", "nodes"));
-        return topology(start.place());
+        return buildTopology(start.place());
     }
 
-    private void readFields(Token start, String owner, List<String> known, List<String> required) {
-        for (Token name = values.nextName(seen); name != null; name = values.nextName(seen)) {
-            Spelling.requireKnown(name.place(), owner, name.text(), known);
+    private void readFields(Token start, String description, List<String> known, List<String> required) {
+        for (Token name = values.nextName(seenFields); name != null; name = values.nextName(seenFields)) {
+            Spelling.requireKnown(name.place(), description, name.text(), known);
             readField(name);
         }
         for (String field : required) {
-            if (!seen.containsKey(field)) {
-                new Mapping(Map.of(), start.place()).require(owner, field);
+            if (!seenFields.containsKey(field)) {
+                new Mapping(Map.of(), start.place()).require(description, field);
             }
         }
     }
 
-    private static Revision.State state(Value value) {
+    private static Revision.State parseState(Value value) {
         List<Revision.State> states = List.of(Revision.State.values());
-        List<String> words = states.stream().map(Revision.State::word).toList();
-        return states.get(words.indexOf(value.word("state", words)));
+        List<String> names = states.stream().map(Revision.State::word).toList();
+        return states.get(names.indexOf(value.word("state", names)));
     }
 
-    private static Instant deadline(Value value) {
+    private static Instant parseDeadline(Value value) {
         try {
             return Instant.parse(value instanceof Scalar scalar ? scalar.text() : "");
         } catch (DateTimeException e) {
-            throw value.isNot("deadline", "a time", ": write it like \"2030-01-31T12:00:00Z\"");
+            throw value.isNot("deadline", "a timestamp", ": write it like \"2030-01-31T12:00:00Z\"");
         }
     }
 
-    private static List<Long> digests(Value value) {
+    private static List<Long> parseDigests(Value value) {
         return value.sequence("held").items().stream()
                 .map(item -> item.integer("a digest in held", 0, 0xffff_ffffL))
                 .toList();
@@ -134,10 +134,10 @@ final class TopologyReader {
         switch (name.text()) {
             case "clockwise" -> requireVersion(values.read());
             case "version" -> version = values.read().integer("version", 0, Long.MAX_VALUE);
-            case "state" -> state = state(values.read());
-            case "next" -> following = Optional.of(new TopologyReader(values).readNext());
-            case "deadline" -> deadline = Optional.of(deadline(values.read()));
-            case "held" -> held = digests(values.read());
+            case "state" -> state = parseState(values.read());
+            case "next" -> nextTopology = Optional.of(new TopologyReader(values).readNext());
+            case "deadline" -> deadline = Optional.of(parseDeadline(values.read()));
+            case "held" -> held = parseDigests(values.read());
             case ReplicationFormat.FIELD -> replication = Optional.of(ReplicationFormat.read(values.read()));
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
@@ -151,13 +151,13 @@ final class TopologyReader {
         rule = format.read(new OptionReader(format, placement));
     }
 
-    /** Refuses another version of the format than this program reads. */
+    /** Rejects unsupported format versions. */
     static void requireVersion(Value value) {
-        String expected = VERSION + ", the version of the format that this program reads";
+        String expected = VERSION + ", the supported format version";
         String text = value instanceof Scalar scalar ? scalar.text() : "";
         if (UnquotedText.isInteger(text) && !text.equals(Integer.toString(VERSION))) {
             throw value.isNot(
-                    "clockwise", expected, ": use a newer program, or write the document in version " + VERSION);
+                    "clockwise", expected, ": upgrade Clockwise, or write the document in version " + VERSION);
         }
         if (!UnquotedText.isInteger(text) || ((Scalar) value).quoted()) {
             throw value.isNot("clockwise", expected, ": write it in digits, without quotes");
@@ -170,71 +170,71 @@ final class TopologyReader {
         }
         for (Token next = values.next(); next.kind() != Token.Kind.SEQUENCE_END; next = values.next()) {
             Mapping fields = values.read(next).mapping("a node");
-            if (seen.containsKey("placement")) {
-                add(fields);
+            if (seenFields.containsKey("placement")) {
+                addNode(fields);
             } else {
-                waiting.add(fields);
+                deferredNodes.add(fields);
             }
         }
     }
 
-    private void add(Mapping fields) {
-        PlacedNode placed = NodeReader.read(fields, format);
-        Node node = placed.node();
-        Place earlier = ids.putIfAbsent(node.id(), placed.id());
+    private void addNode(Mapping fields) {
+        ParsedNode parsed = NodeReader.read(fields, format);
+        Node node = parsed.node();
+        Place earlier = idLocations.putIfAbsent(node.id(), parsed.idLocation());
         if (earlier != null) {
-            throw placed.id()
-                    .error("node ids must be distinct (" + Wording.quoted(node.id()) + " is on line " + earlier.line()
-                            + " already): rename or remove one");
+            throw parsed.idLocation()
+                    .error("node ids must be distinct (" + Formatting.quoted(node.id()) + " is already on line "
+                            + earlier.line() + "): rename or remove one");
         }
-        points += node.points().size();
-        if (points > TopologyDocument.MAX_POINTS) {
-            throw NodeCensus.tooManyPoints(placed.points());
+        pointCount += node.points().size();
+        if (pointCount > TopologyDocument.MAX_POINTS) {
+            throw NodeLimitChecker.tooManyPoints(parsed.pointsLocation());
         }
-        nodes.add(placed);
+        nodes.add(parsed);
     }
 
-    private Topology topology(Place root) {
-        waiting.forEach(this::add);
-        requirePoints();
-        List<Node> plain = nodes.stream().map(PlacedNode::node).toList();
-        Topology topology = Topology.of(rule, plain).withReplicas(replicas).withEpoch(epoch);
+    private Topology buildTopology(Place root) {
+        deferredNodes.forEach(this::addNode);
+        validatePointsAndAttributes();
+        List<Node> nodeList = nodes.stream().map(ParsedNode::node).toList();
+        Topology topology = Topology.of(rule, nodeList).withReplicas(replicas).withEpoch(epoch);
         try {
-            require(topology);
+            validate(topology);
         } catch (RefusedNodeException e) {
-            throw placed(e.id()).placeOf(e.field()).error(String.valueOf(e.getMessage()), e);
+            throw findNode(e.id()).locationOf(e.field()).error(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
-            Place place = seen.getOrDefault("placement", seen.getOrDefault("nodes", root));
+            Place place = seenFields.getOrDefault("placement", seenFields.getOrDefault("nodes", root));
             throw place.error(String.valueOf(e.getMessage()), e);
         }
         return topology;
     }
 
-    /** Refuses what could not be placed, or not by the other system. */
-    private void require(Topology topology) {
+    /** Rejects a topology that the rule cannot place or, for a dialect, that the original system would not accept. */
+    private void validate(Topology topology) {
         rule.check(topology);
         if (rule instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }
     }
 
-    private PlacedNode placed(String id) {
+    private ParsedNode findNode(String id) {
         return nodes.stream()
-                .filter(placed -> placed.node().id().equals(id))
+                .filter(parsed -> parsed.node().id().equals(id))
                 .findFirst()
                 .orElseThrow();
     }
 
-    /** Points and attributes belong to nodes where the placement says so, and nowhere else. */
-    private void requirePoints() {
-        Optional<PointField> taken = format.pointField();
+    /** Checks that nodes have only the points and attributes that the placement uses. */
+    private void validatePointsAndAttributes() {
+        Optional<PointField> pointField = format.pointField();
         Optional<Space> space = rule.spaceOfGivenPoints();
-        for (PlacedNode placed : nodes) {
-            placed.requireAttributes(format, rule);
-            if (taken.isPresent() && space.isPresent()) {
-                placed.requirePoints(taken.get(), space.get());
+        for (ParsedNode parsed : nodes) {
+            parsed.requireKnownAttributes(format, rule);
+            if (pointField.isPresent() && space.isPresent()) {
+                parsed.requirePoints(pointField.get(), space.get());
             } else {
-                placed.requireNoPoints();
+                parsed.requireNoPoints();
             }
         }
     }

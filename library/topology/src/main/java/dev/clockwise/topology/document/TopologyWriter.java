@@ -5,16 +5,16 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what {@link TopologyReader} reads. For one use, by one thread. */
+/** Serializes a topology document. The counterpart of {@link TopologyReader}. Single-use and not thread-safe. */
 final class TopologyWriter {
 
-    private static final int LONGEST_LINE = 100;
+    private static final int MAX_LINE_LENGTH = 100;
 
     private final DocumentFormat format;
     private final StringBuilder out = new StringBuilder();
@@ -24,41 +24,41 @@ final class TopologyWriter {
     }
 
     String write(Revision revision) {
-        MappingWriter head = new MappingWriter(format).number("clockwise", TopologyReader.VERSION);
+        MappingWriter header = new MappingWriter(format).number("clockwise", TopologyReader.VERSION);
         if (revision.version() != revision.topology().epoch()) {
-            head.number("version", revision.version());
+            header.number("version", revision.version());
         }
         if (revision.state() != Revision.State.PLAIN) {
-            head.text("state", revision.state().word());
+            header.text("state", revision.state().word());
         }
-        revision.deadline().ifPresent(deadline -> head.plain("deadline", "\"" + deadline + "\""));
+        revision.deadline().ifPresent(deadline -> header.raw("deadline", "\"" + deadline + "\""));
         if (!revision.held().isEmpty()) {
-            head.plain("held", revision.held().toString());
+            header.raw("held", revision.held().toString());
         }
         revision.replication()
-                .ifPresent(section -> head.plain(ReplicationFormat.FIELD, ReplicationFormat.write(section, format)));
+                .ifPresent(section -> header.raw(ReplicationFormat.FIELD, ReplicationFormat.write(section, format)));
         revision.next().ifPresent(next -> {
             String text = new TopologyWriter(format)
                     .write(new MappingWriter(format), next)
                     .stripTrailing();
-            head.plain("next", (format == DocumentFormat.YAML ? "\n" + text : text).replace("\n", "\n  "));
+            header.raw("next", (format == DocumentFormat.YAML ? "\n" + text : text).replace("\n", "\n  "));
         });
-        return write(head, revision.topology());
+        return write(header, revision.topology());
     }
 
-    private String write(MappingWriter head, Topology topology) {
+    private String write(MappingWriter header, Topology topology) {
         requireWritable(topology);
-        head.number("epoch", topology.epoch())
-                .plain("placement", placement(topology))
+        header.number("epoch", topology.epoch())
+                .raw("placement", formatPlacement(topology))
                 .number("replicas", topology.replicas());
         boolean empty = topology.nodes().isEmpty();
         if (format == DocumentFormat.YAML) {
-            head.lines().forEach(line -> out.append(line).append('\n'));
+            header.lines().forEach(line -> out.append(line).append('\n'));
             out.append(empty ? "nodes: []\n" : "nodes:\n");
             appendNodes(topology, "  - ", "\n");
         } else {
             out.append("{\n");
-            head.lines().forEach(line -> out.append("  ").append(line).append(",\n"));
+            header.lines().forEach(line -> out.append("  ").append(line).append(",\n"));
             out.append(empty ? "  \"nodes\": []\n" : "  \"nodes\": [\n");
             appendNodes(topology, "    ", ",\n");
             out.append(empty ? "}\n" : "  ]\n}\n");
@@ -66,11 +66,11 @@ final class TopologyWriter {
         return out.toString();
     }
 
-    /** On one line, or one option a line where that would be long. */
-    private String placement(Topology topology) {
+    /** Formats the placement on one line, or with one option per line if that would be too long. */
+    private String formatPlacement(Topology topology) {
         MappingWriter options = PlacementFormats.write(topology.rule(), format);
         String line = options.onOneLine();
-        if (line.length() <= LONGEST_LINE) {
+        if (line.length() <= MAX_LINE_LENGTH) {
             return line;
         }
         return format == DocumentFormat.YAML
@@ -78,32 +78,33 @@ final class TopologyWriter {
                 : "{\n    " + String.join(",\n    ", options.lines()) + "\n  }";
     }
 
-    /** Refuses what could not be read back. */
+    /** Rejects a topology that could not be read back. */
     private static void requireWritable(Topology topology) {
         if (topology.nodes().size() > TopologyDocument.MAX_NODES) {
-            throw new IllegalArgumentException("a topology document has at most " + TopologyDocument.MAX_NODES
-                    + " nodes (was " + topology.nodes().size() + "): divide the topology; nothing was written");
+            throw new IllegalArgumentException("a topology document may have at most " + TopologyDocument.MAX_NODES
+                    + " nodes (was " + topology.nodes().size() + "): split the topology; nothing was written");
         }
         topology.rule()
                 .spaceOfGivenPoints()
                 .ifPresentOrElse(space -> requirePoints(topology, space), () -> requireNoPoints(topology));
         requireAttributes(topology);
-        requireSpelled(topology.rule());
+        requireRoundTrip(topology.rule());
         topology.rule().check(topology);
         if (topology.rule() instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }
     }
 
-    /** Refuses a rule that is more than its options say, as parts of dialects are. */
-    private static void requireSpelled(PlacementRule rule) {
+    /** Rejects a rule that document options cannot fully express, such as the internal rule of a dialect. */
+    private static void requireRoundTrip(PlacementRule rule) {
         if (!rule.equals(readBack(rule))) {
-            throw new IllegalArgumentException("a topology document of version " + TopologyReader.VERSION
-                    + " cannot say all of " + rule + ": name a dialect, or choose another rule; nothing was written");
+            throw new IllegalArgumentException(
+                    "version " + TopologyReader.VERSION + " of the topology format cannot express " + rule
+                            + ": use a dialect, or choose another rule; nothing was written");
         }
     }
 
-    /** The rule of the placement that is written for a rule; null where it is none. */
+    /** Serializes a rule and parses it again. Returns null if parsing fails. */
     private static @Nullable PlacementRule readBack(PlacementRule rule) {
         String placement = PlacementFormats.write(rule, DocumentFormat.YAML).onOneLine();
         try {
@@ -119,9 +120,9 @@ final class TopologyWriter {
         for (Node node : topology.nodes()) {
             for (String name : node.attributes().keySet()) {
                 if (!topology.rule().attributes().contains(name)) {
-                    throw new IllegalArgumentException("node " + Wording.quoted(node.id()) + " must not have " + name
-                            + ", which this placement of " + placement.keyField() + " " + placement.type()
-                            + " does not ask for: remove the attribute; nothing was written");
+                    throw new IllegalArgumentException("node " + Formatting.quoted(node.id()) + " must not have " + name
+                            + ", which a placement of " + placement.keyField() + " " + placement.type()
+                            + " does not use: remove the attribute; nothing was written");
                 }
             }
         }
@@ -132,8 +133,9 @@ final class TopologyWriter {
                 .filter(node -> !node.points().isEmpty())
                 .findFirst()
                 .ifPresent(node -> {
-                    throw new IllegalArgumentException("node " + Wording.quoted(node.id())
-                            + " must not have points, as this placement makes them: remove them; nothing was written");
+                    throw new IllegalArgumentException("node " + Formatting.quoted(node.id())
+                            + " must not have points, because this placement generates them: remove them; nothing"
+                            + " was written");
                 });
     }
 
@@ -142,30 +144,29 @@ final class TopologyWriter {
         long total = 0;
         for (Node node : topology.nodes()) {
             total += node.points().size();
-            PlacedNode.outside(node, space).ifPresent(outside -> {
-                throw new IllegalArgumentException("points of node " + Wording.quoted(node.id())
-                        + " must be below the size of the space, " + space + " (was " + outside.toBigInteger()
+            ParsedNode.findPointOutside(node, space).ifPresent(point -> {
+                throw new IllegalArgumentException("points of node " + Formatting.quoted(node.id())
+                        + " must be below the size of the space, " + space + " (was " + point.toBigInteger()
                         + "): lower them; nothing was written");
             });
-            if (node.points().size() > field.mostPoints()) {
-                throw new IllegalArgumentException("points of node " + Wording.quoted(node.id()) + " must be at most "
-                        + field.mostPoints() + " in number (was "
-                        + node.points().size()
-                        + "): name fewer; nothing was written");
+            if (node.points().size() > field.maxPoints()) {
+                throw new IllegalArgumentException(
+                        "points of node " + Formatting.quoted(node.id()) + " must have at most " + field.maxPoints()
+                                + " entries (was " + node.points().size() + "): list fewer; nothing was written");
             }
         }
         if (total > TopologyDocument.MAX_POINTS) {
-            throw new IllegalArgumentException("the nodes of a topology name at most " + TopologyDocument.MAX_POINTS
-                    + " points together (was " + total + "): name fewer; nothing was written");
+            throw new IllegalArgumentException("a topology may list at most " + TopologyDocument.MAX_POINTS
+                    + " points in total (was " + total + "): list fewer; nothing was written");
         }
     }
 
-    private void appendNodes(Topology topology, String before, String between) {
+    private void appendNodes(Topology topology, String prefix, String separator) {
         Optional<PointField> pointField = PlacementFormats.of(topology.rule()).pointField();
         for (Iterator<Node> nodes = topology.nodes().iterator(); nodes.hasNext(); ) {
-            out.append(before)
+            out.append(prefix)
                     .append(fields(nodes.next(), pointField).onOneLine())
-                    .append(nodes.hasNext() ? between : "\n");
+                    .append(nodes.hasNext() ? separator : "\n");
         }
     }
 
@@ -175,14 +176,14 @@ final class TopologyWriter {
             fields.text("address", node.address());
         }
         if (node.weight().compareTo(BigDecimal.ONE) != 0) {
-            fields.plain("weight", node.weight().toPlainString());
+            fields.raw("weight", node.weight().toPlainString());
         }
         if (node.zone() != null) {
             fields.text("zone", node.zone());
         }
         node.attributes().forEach((name, value) -> {
             if (UnquotedText.isInteger(value)) {
-                fields.plain(name, value);
+                fields.raw(name, value);
             } else {
                 fields.text(name, value);
             }

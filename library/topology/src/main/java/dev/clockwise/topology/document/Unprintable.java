@@ -1,14 +1,14 @@
 package dev.clockwise.topology.document;
 
 /**
- * The characters that documents write as escapes: controls, line and paragraph separators, and those that
- * are invisible, turn the direction of writing, or are half of a pair. A fixed list, so that every JVM writes the same
- * document.
+ * Identifies characters that must be escaped in documents: control characters, line and paragraph separators, invisible
+ * and bidirectional formatting characters, and unpaired surrogates. The list is hard-coded so that every JVM writes
+ * identical documents.
  */
 final class Unprintable {
 
-    /** First and last of each range. */
-    private static final int[][] HIDDEN = {
+    /** Inclusive code point ranges. */
+    private static final int[][] HIDDEN_RANGES = {
         {0xad, 0xad},
         {0x61c, 0x61c},
         {0x200b, 0x200f},
@@ -22,8 +22,8 @@ final class Unprintable {
 
     private Unprintable() {}
 
-    /** Whether a code point is one; where it is a surrogate, it has no other half. */
-    static boolean is(int c) {
+    /** Returns whether a code point must be escaped. A surrogate passed here is assumed to be unpaired. */
+    static boolean needsEscape(int c) {
         return isControl(c) || isHidden(c);
     }
 
@@ -32,8 +32,8 @@ final class Unprintable {
     }
 
     private static boolean isHidden(int c) {
-        if (c >= HIDDEN[0][0]) {
-            for (int[] range : HIDDEN) {
+        if (c >= HIDDEN_RANGES[0][0]) {
+            for (int[] range : HIDDEN_RANGES) {
                 if (c >= range[0] && c <= range[1]) {
                     return true;
                 }
@@ -42,7 +42,7 @@ final class Unprintable {
         return false;
     }
 
-    /** Appends the escape of a character of the basic plane, as YAML and JSON both read it. */
+    /** Appends a Unicode escape, valid in both YAML and JSON, for a character in the Basic Multilingual Plane. */
     static void escape(StringBuilder text, int c) {
         String hex = Integer.toHexString(c);
         text.append("\\u").append("0".repeat(4 - hex.length())).append(hex);

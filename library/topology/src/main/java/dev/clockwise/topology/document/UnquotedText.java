@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a value without quotes can mean to one YAML reader or another, by version 1.1 or 1.2 or as JSON. */
+/** Classifies unquoted scalars by how YAML 1.1, YAML 1.2 and JSON parsers might interpret them. */
 final class UnquotedText {
 
-    static final String NOTHING = "nothing";
+    static final String NULL_TYPE = "nothing";
 
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]*");
     private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][-+]?[0-9]{1,9})?");
@@ -18,48 +18,48 @@ final class UnquotedText {
             + "|([0-9][0-9_]*(\\.[0-9_]*)?|\\.[0-9_]+)([eE][-+]?[0-9_]+)?"
             + "|\\.(inf|Inf|INF))|\\.(nan|NaN|NAN)");
     private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt \\t].*)?");
-    private static final Set<String> TRUTHS = Set.of("true", "false", "yes", "no", "on", "off", "y", "n");
-    private static final Set<String> NOTHINGS = Set.of("null", "~", "");
+    private static final Set<String> BOOLEAN_LITERALS = Set.of("true", "false", "yes", "no", "on", "off", "y", "n");
+    private static final Set<String> NULL_LITERALS = Set.of("null", "~", "");
     private static final Set<String> OPERATORS = Set.of("<<", "=");
-    private static final int LONGEST_WORD = 5;
+    private static final int MAX_KEYWORD_LENGTH = 5;
 
-    /** With what every number and date begins. */
-    private static final String NUMERIC = "+-.0123456789";
+    /** The characters that a number or date can start with. */
+    private static final String NUMERIC_START_CHARS = "+-.0123456789";
 
-    /** Beyond this, a text is hardly meant as a number, and matching it would nest deeply. */
-    private static final int LONGEST_NUMBER = 64;
+    /** Longer text is unlikely to be a number, and matching it would make the regular expression recurse deeply. */
+    private static final int MAX_NUMBER_LENGTH = 64;
 
     private UnquotedText() {}
 
-    /** Whether the text is a whole number in its one usual spelling, which every reader takes for the same. */
+    /** Returns whether the text is an integer in canonical form, which all parsers read identically. */
     static boolean isInteger(String text) {
         return INTEGER.matcher(text).matches();
     }
 
-    /** Whether the text is a decimal number that JSON and YAML read alike. */
+    /** Returns whether the text is a decimal number that JSON and YAML read identically. */
     static boolean isDecimal(String text) {
         return DECIMAL.matcher(text).matches();
     }
 
     /**
-     * What the text can be taken for other than text, in words; null where there is nothing but text in it. A usual
-     * whole number counts as text, as it can only be spelled in one way.
+     * Describes the non-string type that a parser might give this text, or returns null if it is unambiguous. A
+     * canonical integer is unambiguous because it converts back to the same text.
      */
-    static @Nullable String otherMeaning(String text) {
-        if (text.length() > LONGEST_NUMBER) {
+    static @Nullable String nonStringType(String text) {
+        if (text.length() > MAX_NUMBER_LENGTH) {
             return null;
         }
-        String lower = text.length() <= LONGEST_WORD ? text.toLowerCase(Locale.ROOT) : text;
-        if (NOTHINGS.contains(lower)) {
-            return NOTHING;
+        String lower = text.length() <= MAX_KEYWORD_LENGTH ? text.toLowerCase(Locale.ROOT) : text;
+        if (NULL_LITERALS.contains(lower)) {
+            return NULL_TYPE;
         }
-        if (TRUTHS.contains(lower)) {
-            return "a truth value";
+        if (BOOLEAN_LITERALS.contains(lower)) {
+            return "a boolean";
         }
         if (OPERATORS.contains(text)) {
-            return "an operator of YAML 1.1";
+            return "a YAML 1.1 operator";
         }
-        if (NUMERIC.indexOf(text.charAt(0)) < 0) {
+        if (NUMERIC_START_CHARS.indexOf(text.charAt(0)) < 0) {
             return null;
         }
         if (NUMBER.matcher(text).matches() && !isInteger(text)) {

@@ -1,6 +1,6 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -8,33 +8,36 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a document, read into memory, with the place where it begins. Immutable.
+ * A parsed YAML or JSON value together with its source location. Immutable.
  *
- * <p>The methods that read a value take {@code what} it is; its {@code toString} is called only for a message.
+ * <p>The conversion methods throw {@link DocumentException} if the value has the wrong type. Their {@code label}
+ * parameter describes the value in the error message; its {@code toString()} is called only on failure.
  */
 public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mapping {
 
-    /** Where it begins. */
+    /** Returns the location at which this value starts. */
     Place place();
 
-    /** How a message names this value. */
+    /** Returns a short description of this value for error messages. */
     String shown();
 
     /**
-     * A value that is no collection.
+     * A value that is not a collection.
      *
-     * @param text unescaped
-     * @param quoted whether it was written in quotes
+     * @param text the unescaped text
+     * @param quoted whether the value was quoted
      */
     record Scalar(String text, boolean quoted, Place place) implements Value {
 
-        private static final Pattern SECRET = Pattern.compile("//.*@", Pattern.DOTALL);
+        private static final Pattern CREDENTIALS = Pattern.compile("//.*@", Pattern.DOTALL);
 
-        /** Where it may be the address of a node, the user and password in it are left out. */
+        /** Returns the text with any URI credentials redacted. */
         @Override
         public String shown() {
-            String shown = SECRET.matcher(text).replaceAll("//…@");
-            return quoted ? Wording.quoted(shown) : shown.isEmpty() ? "nothing" : Wording.brief(shown);
+            String redacted = CREDENTIALS.matcher(text).replaceAll("//…@");
+            return quoted
+                    ? Formatting.quoted(redacted)
+                    : redacted.isEmpty() ? "nothing" : Formatting.abbreviate(redacted);
         }
     }
 
@@ -46,10 +49,10 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
         }
     }
 
-    /** Named fields, in the order of the document. */
+    /** Named fields, in document order. */
     record Mapping(Map<String, Field> fields, Place place) implements Value {
 
-        /** A field's value, and where its name stands. */
+        /** The location of a field's name, and the field's value. */
         public record Field(Place name, Value value) {}
 
         @Override
@@ -57,27 +60,33 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
             return "a mapping";
         }
 
-        /** Refuses fields that {@code owner} (such as "a node") does not have. */
+        /**
+         * Rejects any field that is not in {@code known}. {@code owner} describes this mapping in the error, such as "a
+         * node".
+         */
         public void allow(String owner, List<String> known) {
             allow(owner, known, List.of());
         }
 
-        /** The same, with fields that are allowed too but not offered. */
-        public void allow(String owner, List<String> known, List<String> others) {
+        /**
+         * Like {@link #allow(String, List)}, but also accepts the {@code unlisted} fields, which the error does not
+         * mention.
+         */
+        public void allow(String owner, List<String> known, List<String> unlisted) {
             fields.forEach((name, field) -> {
-                if (!others.contains(name)) {
+                if (!unlisted.contains(name)) {
                     Spelling.requireKnown(field.name(), owner, name, known);
                 }
             });
         }
 
-        /** The field's value; null where it is left out. */
+        /** Returns the field's value, or null if the field is absent. */
         public @Nullable Value find(String name) {
             Field field = fields.get(name);
             return field == null ? null : field.value();
         }
 
-        /** Hands the field's value to {@code reader}, unless the field is left out. */
+        /** Passes the field's value to {@code reader} if the field is present. */
         public void with(String name, Consumer<Value> reader) {
             Value value = find(name);
             if (value != null) {
@@ -85,7 +94,10 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
             }
         }
 
-        /** The field's value, without which {@code owner} is incomplete. */
+        /**
+         * Returns the value of a required field. {@code owner} describes this mapping in the error if the field is
+         * absent.
+         */
         public Value require(String owner, String name) {
             Value value = find(name);
             if (value == null) {
@@ -94,109 +106,112 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
             return value;
         }
 
-        /** The place of a field's value, or of the mapping where the field is left out. */
+        /** Returns the location of a field's value, or of this mapping if the field is absent. */
         public Place placeOf(String name) {
             Value value = find(name);
             return value == null ? place : value.place();
         }
     }
 
-    /** The error that {@code what} must be something else. */
-    default DocumentException isNot(Object what, String expected, String remedy) {
-        return place().error(what + " must be " + expected + " (was " + shown() + ")" + remedy);
+    /** Creates an error of the form "LABEL must be EXPECTED (was VALUE)", followed by the remedy. */
+    default DocumentException isNot(Object label, String expected, String remedy) {
+        return place().error(label + " must be " + expected + " (was " + shown() + ")" + remedy);
     }
 
-    /** This as a list. */
-    default Sequence sequence(Object what) {
+    /** Returns this value as a list. */
+    default Sequence sequence(Object label) {
         if (this instanceof Sequence sequence) {
             return sequence;
         }
-        throw isNot(what, "a list", ": write it in brackets, [] where it is empty");
+        throw isNot(label, "a list", ": write it in brackets, or [] if it is empty");
     }
 
-    /** This as named fields. */
-    default Mapping mapping(Object what) {
+    /** Returns this value as a mapping. */
+    default Mapping mapping(Object label) {
         if (this instanceof Mapping mapping) {
             return mapping;
         }
-        throw isNot(what, "a mapping", ": write its fields in braces, or one a line");
+        throw isNot(label, "a mapping", ": write its fields in braces, or one per line");
     }
 
-    /** A text; without quotes only where nothing else can be meant. */
-    default String text(Object what) {
-        return text(what, ": write it in quotes");
+    /** Returns this value as a string. An unquoted value is rejected if it could be read as another type. */
+    default String text(Object label) {
+        return text(label, ": write it in quotes");
     }
 
-    /** A text, as above, of a field that may be left out. */
-    default String optionalText(Object what) {
-        return text(what, ": write it in quotes, or leave the field out");
+    /** Like {@link #text(Object)}, but the error also suggests omitting the field. */
+    default String optionalText(Object label) {
+        return text(label, ": write it in quotes, or omit the field");
     }
 
-    private String text(Object what, String remedy) {
+    private String text(Object label, String remedy) {
         if (!(this instanceof Scalar scalar)) {
-            throw isNot(what, "text", remedy);
+            throw isNot(label, "text", remedy);
         }
         String text = scalar.text();
-        String meaning = scalar.quoted() ? null : UnquotedText.otherMeaning(text);
-        if (meaning != null) {
-            throw meaning.equals(UnquotedText.NOTHING)
-                    ? isNot(what, "text", remedy)
-                    : place().error(what + " must be text (was " + scalar.shown() + ", which can be read as " + meaning
-                            + "): quote it as " + Wording.quoted(text));
+        String otherType = scalar.quoted() ? null : UnquotedText.nonStringType(text);
+        if (otherType != null) {
+            throw otherType.equals(UnquotedText.NULL_TYPE)
+                    ? isNot(label, "text", remedy)
+                    : place().error(label + " must be text (was " + scalar.shown() + ", which can be read as "
+                            + otherType + "): quote it as " + Formatting.quoted(text));
         }
         if (!DocumentText.isWellFormed(text)) {
-            throw isNot(what, "well-formed Unicode", ": write both halves of the surrogate pair");
+            throw isNot(label, "well-formed Unicode", ": write both halves of the surrogate pair");
         }
         return text;
     }
 
-    /** A text that no message shows; without quotes only where nothing else can be meant. */
-    default String secret(Object what) {
-        boolean plain = this instanceof Scalar scalar
-                && (scalar.quoted() || UnquotedText.otherMeaning(scalar.text()) == null)
+    /** Like {@link #text(Object)}, but never includes the value in an error message. */
+    default String secret(Object label) {
+        boolean isString = this instanceof Scalar scalar
+                && (scalar.quoted() || UnquotedText.nonStringType(scalar.text()) == null)
                 && DocumentText.isWellFormed(scalar.text());
-        if (!plain) {
-            throw place().error(what + " must be text (what it was is not shown): write it in quotes");
+        if (!isString) {
+            throw place().error(label + " must be text (value not shown): write it in quotes");
         }
         return ((Scalar) this).text();
     }
 
-    /** Whether something is so, as {@code true} or {@code false}. */
-    default boolean truth(Object what) {
+    /** Returns this value as a boolean. It must be an unquoted {@code true} or {@code false}. */
+    default boolean truth(Object label) {
         if (this instanceof Scalar scalar
                 && !scalar.quoted()
                 && (scalar.text().equals("true") || scalar.text().equals("false"))) {
             return scalar.text().equals("true");
         }
-        throw isNot(what, "true or false", ": write one of them, without quotes");
+        throw isNot(label, "true or false", ": write one of them, without quotes");
     }
 
-    /** A whole number. */
-    default long integer(Object what, long least, long greatest) {
-        String limit = "an integer from " + least + " to " + greatest;
+    /** Returns this value as an integer in the given inclusive range. */
+    default long integer(Object label, long min, long max) {
+        String limit = "an integer from " + min + " to " + max;
         if (!(this instanceof Scalar scalar) || scalar.quoted() || !UnquotedText.isInteger(scalar.text())) {
-            throw isNot(what, limit, ": write it in digits, without quotes");
+            throw isNot(label, limit, ": write it in digits, without quotes");
         }
         String digits = scalar.text();
         if (digits.length() <= 20) {
             try {
                 long value = Long.parseLong(digits);
-                if (value >= least && value <= greatest) {
+                if (value >= min && value <= max) {
                     return value;
                 }
             } catch (NumberFormatException e) {
-                // Beyond 64 bits, and so beyond any limit.
+                // The value overflows a long, so it is out of range.
             }
         }
-        throw isNot(what, limit, ": choose one in that range");
+        throw isNot(label, limit, ": choose one in that range");
     }
 
-    /** One of a few words. */
-    default String word(Object what, List<String> known) {
+    /** Returns this value as a string that must be one of {@code known}. */
+    default String word(Object label, List<String> known) {
         if (this instanceof Scalar scalar && known.contains(scalar.text())) {
             return scalar.text();
         }
-        String near = this instanceof Scalar scalar ? Spelling.nearest(scalar.text(), known) : null;
-        throw isNot(what, "one of " + String.join(", ", known), near == null ? ": choose one" : ": write " + near);
+        String suggestion = this instanceof Scalar scalar ? Spelling.nearest(scalar.text(), known) : null;
+        throw isNot(
+                label,
+                "one of " + String.join(", ", known),
+                suggestion == null ? ": choose one" : ": write " + suggestion);
     }
 }

@@ -6,45 +6,49 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Resolves the aliases of YAML: an alias repeats the tokens of the value that has its anchor. The limits of {@link
- * ValueReader} count repeated tokens too. So they stop aliases that multiply or contain themselves.
+ * Resolves YAML aliases by replaying the tokens of the anchored value. Replayed tokens count toward the limits of
+ * {@link ValueReader}, which stops exponential and recursive aliases.
  */
 final class YamlAnchors {
 
     private final List<Token> recorded = new ArrayList<>();
-    private final Map<String, Integer> starts = new HashMap<>();
-    private int next;
+    private final Map<String, Integer> anchorStarts = new HashMap<>();
+    private int replayIndex;
     private int depth;
 
-    /** Gives a name to the value that begins with the next recorded token. */
+    /** Defines an anchor for the value that starts with the next recorded token. */
     void anchor(String name) {
-        starts.put(name, recorded.size());
+        anchorStarts.put(name, recorded.size());
     }
 
-    /** Keeps a token. Those before the first anchor are never needed. */
+    /** Records a token for replay. Tokens before the first anchor are never needed. */
     void record(Token token) {
-        if (!starts.isEmpty()) {
+        if (!anchorStarts.isEmpty()) {
             recorded.add(token);
         }
     }
 
-    /** The first token of an alias. The error hides the name: it could be a password that begins with a star. */
+    /**
+     * Starts replaying an alias and returns its first token. The error omits the name, which could be a password that
+     * starts with an asterisk.
+     */
     Token alias(String name, Place place) {
-        Integer start = starts.get(name);
+        Integer start = anchorStarts.get(name);
         if (start == null) {
-            throw place.error("an alias must have its anchor above it (has none): add it, or quote the value");
+            throw place.error(
+                    "an alias must refer to an earlier anchor (none found): add the anchor, or quote the value");
         }
-        next = start;
-        return repeat();
+        replayIndex = start;
+        return replayNext();
     }
 
-    boolean isRepeating() {
+    boolean isReplaying() {
         return depth > 0;
     }
 
-    /** The next token of the current alias. */
-    Token repeat() {
-        Token token = recorded.get(next++);
+    /** Returns the next token of the alias being replayed. */
+    Token replayNext() {
+        Token token = recorded.get(replayIndex++);
         depth += switch (token.kind()) {
             case MAPPING, SEQUENCE -> 1;
             case MAPPING_END, SEQUENCE_END -> -1;

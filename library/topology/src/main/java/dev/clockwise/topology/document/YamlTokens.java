@@ -1,6 +1,6 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.SpecVersion;
@@ -17,14 +17,17 @@ import org.snakeyaml.engine.v2.scanner.Scanner;
 import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/** Reads YAML. Only foreign documents may have anchors, aliases, tags and values of several lines. */
+/**
+ * A token stream over a YAML document. Anchors, aliases, tags and multi-line values are allowed only in other systems'
+ * documents.
+ */
 final class YamlTokens implements Tokens {
 
     /**
-     * The parser copies what it has not consumed whenever its buffer is spent: with a small one, a token of many
-     * megabytes would take time in proportion to the square of its length.
+     * The parser copies its unconsumed input on every buffer refill, so a small buffer would make multi-megabyte tokens
+     * take quadratic time.
      */
-    private static final int BUFFER = 1 << 20;
+    private static final int MAX_BUFFER_CHARS = 1 << 20;
 
     private static final String NOT_SHOWN = "not shown";
 
@@ -33,12 +36,12 @@ final class YamlTokens implements Tokens {
     private final DocumentKind kind;
     private final YamlAnchors anchors = new YamlAnchors();
     private boolean inDocument;
-    private Place last;
+    private Place lastLocation;
 
     YamlTokens(String text, String document, DocumentKind kind) {
         this.document = document;
         this.kind = kind;
-        this.last = new Place(document, 1, 1);
+        this.lastLocation = new Place(document, 1, 1);
         this.parser = new ParserImpl(settings(text), scanner(text));
     }
 
@@ -49,68 +52,70 @@ final class YamlTokens implements Tokens {
 
     private static LoadSettings settings(String text) {
         return LoadSettings.builder()
-                .setBufferSize(Math.min(BUFFER, text.length() + 1))
+                .setBufferSize(Math.min(MAX_BUFFER_CHARS, text.length() + 1))
                 .setCodePointLimit(Integer.MAX_VALUE)
                 .build();
     }
 
     @Override
     public Token next() {
-        Token token = anchors.isRepeating() ? anchors.repeat() : parse();
+        Token token = anchors.isReplaying() ? anchors.replayNext() : parse();
         anchors.record(token);
         return token;
     }
 
     private Token parse() {
         while (true) {
-            Event event = event();
-            last = place(event.getStartMark());
+            Event event = nextEvent();
+            lastLocation = toLocation(event.getStartMark());
             switch (event.getEventId()) {
                 case DocumentStart -> beginDocument();
                 case StreamEnd -> {
-                    return Token.of(Token.Kind.END, last);
+                    return Token.of(Token.Kind.END, lastLocation);
                 }
                 case Scalar, SequenceStart, MappingStart, Alias -> {
-                    return begin((NodeEvent) event);
+                    return startValue((NodeEvent) event);
                 }
                 case SequenceEnd -> {
-                    return Token.of(Token.Kind.SEQUENCE_END, last);
+                    return Token.of(Token.Kind.SEQUENCE_END, lastLocation);
                 }
                 case MappingEnd -> {
-                    return Token.of(Token.Kind.MAPPING_END, last);
+                    return Token.of(Token.Kind.MAPPING_END, lastLocation);
                 }
                 case StreamStart, DocumentEnd, Comment -> {}
             }
         }
     }
 
-    private Event event() {
+    private Event nextEvent() {
         try {
             return parser.next();
         } catch (MarkedYamlEngineException e) {
-            String context =
-                    e.getContext() == null || e.getContext().isBlank() ? "" : " (" + e.getContext() + from(e) + ")";
+            String context = e.getContext() == null || e.getContext().isBlank()
+                    ? ""
+                    : " (" + e.getContext() + describeContextLine(e) + ")";
             Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
-            throw place(mark)
+            throw toLocation(mark)
                     .error(
                             "not valid YAML" + context + ": " + e.getProblem().strip()
-                                    + ": mind indentation and quotes here and above",
+                                    + ": check the indentation and quotes on this line and above",
                             e);
         } catch (YamlVersionException e) {
             SpecVersion version = e.getSpecVersion();
-            throw last.error(
+            throw lastLocation.error(
                     "a document must be in YAML 1.2 (was " + version.getMajor() + "." + version.getMinor()
                             + "): remove the directive",
                     e);
         } catch (YamlEngineException e) {
-            throw last.error("not valid YAML from here on: " + e.getMessage(), e);
+            throw lastLocation.error("not valid YAML from here on: " + e.getMessage(), e);
         } catch (NumberFormatException e) {
-            // The parser lets this out on an escape such as "\UFFFFFFFF".
-            throw last.error("not valid YAML from here on: an escape stands for no character: correct it", e);
+            // The parser throws this for an out-of-range Unicode escape.
+            throw lastLocation.error(
+                    "not valid YAML from here on: an escape sequence is not a valid character: correct it", e);
         }
     }
 
-    private static String from(MarkedYamlEngineException e) {
+    private static String describeContextLine(MarkedYamlEngineException e) {
         return e.getContextMark()
                 .map(mark -> " from line " + (mark.getLine() + 1))
                 .orElse("");
@@ -118,57 +123,59 @@ final class YamlTokens implements Tokens {
 
     private void beginDocument() {
         if (inDocument) {
-            throw last.error("a file holds one document (a second one begins here): remove one of them");
+            throw lastLocation.error(
+                    "a file must contain only one document (a second one starts here): remove one of them");
         }
         inDocument = true;
     }
 
-    private Token begin(NodeEvent event) {
+    private Token startValue(NodeEvent event) {
         boolean alias = event.getEventId() == Event.ID.Alias;
         if (alias || event.getAnchor().isPresent()) {
             String name = event.getAnchor().map(Object::toString).orElse("");
-            refuseAnchor(alias, name);
+            checkAnchorAllowed(alias, name);
             if (alias) {
-                return anchors.alias(name, last);
+                return anchors.alias(name, lastLocation);
             }
             anchors.anchor(name);
         }
         if (event instanceof ScalarEvent scalar) {
-            refuseTag(scalar.getTag());
+            checkTagAllowed(scalar.getTag());
             return scalar(scalar);
         }
-        refuseTag(((CollectionStartEvent) event).getTag());
+        checkTagAllowed(((CollectionStartEvent) event).getTag());
         boolean mapping = event.getEventId() == Event.ID.MappingStart;
-        return Token.of(mapping ? Token.Kind.MAPPING : Token.Kind.SEQUENCE, last);
+        return Token.of(mapping ? Token.Kind.MAPPING : Token.Kind.SEQUENCE, lastLocation);
     }
 
-    private void refuseAnchor(boolean alias, String name) {
+    private void checkAnchorAllowed(boolean alias, String name) {
         if (kind != DocumentKind.FOREIGN) {
-            String shown = kind == DocumentKind.TOPOLOGY ? Wording.brief((alias ? "*" : "&") + name) : NOT_SHOWN;
-            throw last.error((alias ? "aliases" : "anchors") + " are not allowed (was " + shown
-                    + "): write the value out where it is used, or in quotes where it is text");
+            String displayName =
+                    kind == DocumentKind.TOPOLOGY ? Formatting.abbreviate((alias ? "*" : "&") + name) : NOT_SHOWN;
+            throw lastLocation.error((alias ? "aliases" : "anchors") + " are not allowed (was " + displayName
+                    + "): write the value out in full, or quote it if it is text");
         }
     }
 
-    private void refuseTag(Optional<String> tag) {
+    private void checkTagAllowed(Optional<String> tag) {
         if (tag.isPresent() && kind != DocumentKind.FOREIGN) {
-            throw last.error("tags are not allowed (was "
-                    + (kind == DocumentKind.TOPOLOGY ? Wording.quoted(tag.get()) : NOT_SHOWN)
-                    + "): remove it, and quote the value where it is text");
+            throw lastLocation.error("tags are not allowed (was "
+                    + (kind == DocumentKind.TOPOLOGY ? Formatting.quoted(tag.get()) : NOT_SHOWN)
+                    + "): remove the tag, or quote the value if it is text");
         }
     }
 
     private Token scalar(ScalarEvent scalar) {
-        int end = place(scalar.getEndMark()).line();
-        if (end != last.line() && kind != DocumentKind.FOREIGN) {
-            throw last.error("a value must end on the line on which it begins (this one reaches to line " + end
-                    + "): write a line break as \\n in double quotes, or mind the indentation of the next line");
+        int end = toLocation(scalar.getEndMark()).line();
+        if (end != lastLocation.line() && kind != DocumentKind.FOREIGN) {
+            throw lastLocation.error("a value must fit on one line (this one continues to line " + end
+                    + "): write a line break as \\n in double quotes, or check the indentation of the next line");
         }
-        return Token.scalar(scalar.getValue(), !scalar.isPlain(), last);
+        return Token.scalar(scalar.getValue(), !scalar.isPlain(), lastLocation);
     }
 
-    private Place place(Optional<Mark> mark) {
+    private Place toLocation(Optional<Mark> mark) {
         return mark.map(m -> new Place(document, m.getLine() + 1, m.getColumn() + 1))
-                .orElse(last);
+                .orElse(lastLocation);
     }
 }

@@ -1,9 +1,10 @@
 /**
- * Topologies as YAML or JSON. Start at {@link TopologyDocument}: it reads and writes them.
- * Text becomes {@code Tokens}, tokens become a tree of {@link Value}, and {@code TopologyReader} makes the topology.
- * Each type of placement has one {@code PlacementFormat}. Add a new one to {@code PlacementFormats}.
- * {@link SettingsDocument} (strict) and {@link ForeignDocument} (lenient) read other documents into the same tree.
- * Every error is a {@link DocumentException}: one line that names its {@link Place}.
+ * Reads and writes topologies as YAML or JSON. Start with {@link TopologyDocument}.
+ *
+ * <p>Text is split into {@code Tokens}, tokens are assembled into {@link Value} trees, and {@code TopologyReader}
+ * builds the topology. Each placement type has a {@code PlacementFormat}, registered in {@code PlacementFormats}.
+ * {@link SettingsDocument} (strict) and {@link ForeignDocument} (lenient) parse other documents into the same tree
+ * types. All errors are reported as a {@link DocumentException} with a one-line message that includes the location.
  */
 @NullMarked
 package dev.clockwise.topology.document;

@@ -11,44 +11,50 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What shows, without reading it, that a file has changed. Links are followed.
+ * File metadata used to detect changes without reading the file. Symbolic links are followed.
  *
- * @param key what distinguishes one file from another of the same name, such as the inode; null where the system has none
- * @param problem why there is no file to be seen; null where there is one
+ * @param fileKey the file's identity, such as its inode, or null if the system has none
+ * @param problem why the file is unavailable, or null if it is available
  */
 record FileStamp(
         @Nullable FileTime modified,
         long size,
-        @Nullable Object key,
+        @Nullable Object fileKey,
         @Nullable String problem) {
 
-    private static final String NO_FILE = "a pipe or a device";
+    private static final String SPECIAL_FILE = "a pipe or a device";
 
-    /** The last six digits of the nanoseconds in the time of a whole file. Any write into the file ends this mark. */
-    private static final int WHOLE = 314_159;
+    /**
+     * A sub-millisecond value in the modification time that marks a file as completely written. Any later write clears
+     * it.
+     */
+    private static final int COMPLETE_MARKER_NANOS = 314_159;
 
-    /** Informs readers that they need not wait for more bytes. A file system with coarse times loses the mark. */
-    static void markWhole(Path file) {
+    /**
+     * Marks a file as completely written, so readers need not wait for it to stop changing. File systems with coarse
+     * timestamps lose the marker.
+     */
+    static void markComplete(Path file) {
         try {
             Files.setLastModifiedTime(
                     file,
                     FileTime.from(
-                            Instant.ofEpochMilli(System.currentTimeMillis()).plusNanos(WHOLE)));
+                            Instant.ofEpochMilli(System.currentTimeMillis()).plusNanos(COMPLETE_MARKER_NANOS)));
         } catch (IOException e) {
-            // Readers then wait until the file is at rest.
+            // Without the marker, readers just wait until the file stops changing.
         }
     }
 
-    /** Whether Clockwise wrote the file in one step, and nobody has written into it since. */
-    boolean isWhole() {
-        return modified != null && modified.to(TimeUnit.NANOSECONDS) % 1_000_000 == WHOLE;
+    /** Returns whether Clockwise wrote the file atomically and it has not been modified since. */
+    boolean isMarkedComplete() {
+        return modified != null && modified.to(TimeUnit.NANOSECONDS) % 1_000_000 == COMPLETE_MARKER_NANOS;
     }
 
     static FileStamp of(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
             if (attributes.isOther()) {
-                return new FileStamp(null, 0, attributes.fileKey(), NO_FILE);
+                return new FileStamp(null, 0, attributes.fileKey(), SPECIAL_FILE);
             }
             return new FileStamp(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey(), null);
         } catch (IOException e) {
@@ -56,8 +62,8 @@ record FileStamp(
         }
     }
 
-    /** Whether there is a pipe or a device, from which nothing may ever come. */
-    boolean isNoFile() {
-        return NO_FILE.equals(problem);
+    /** Returns whether the path is a pipe or device, where a read could block forever. */
+    boolean isSpecialFile() {
+        return SPECIAL_FILE.equals(problem);
     }
 }

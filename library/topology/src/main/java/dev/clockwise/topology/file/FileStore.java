@@ -23,58 +23,60 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document in a file, for the processes of one host. Not for network file systems, whose locks and times cannot be
- * relied on. Thread-safe.
+ * A {@link Store} backed by a file that the processes of one host share. Not suitable for network file systems, whose
+ * locks and timestamps are unreliable. Thread-safe.
  *
- * <p>The file may be edited by hand, replaced, or mounted. A change is reported when two looks in a row found the file at
- * rest, or at the first look if Clockwise wrote it. A write replaces the file in one step; its rights stay, and a symbolic link stays one. A new file belongs to its
- * owner alone. Writers leave {@code .NAME.lock} and the folder {@code .NAME.history} beside it.
+ * <p>The file may be edited by hand, replaced or mounted. A change is reported once two consecutive polls see the same
+ * metadata, or on the first poll if Clockwise wrote the file. Writes are atomic and preserve permissions and symbolic
+ * links. A new file is accessible only to its owner. Writers create {@code .NAME.lock} and the directory
+ * {@code .NAME.history} next to the file.
  */
 public final class FileStore implements Store {
 
-    private static final Duration INTERVAL = Duration.ofMillis(200);
-    private static final Duration HURRIED = Duration.ofMillis(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration DEFAULT_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(20);
 
     private final Path file;
     private final Duration interval;
-    private final Duration patience;
+    private final Duration timeout;
     private final SchedulerThread ownThread = new SchedulerThread("clockwise-file");
     private final Scheduler scheduler;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** The file as the last look found it; null until it is watched. */
-    private volatile @Nullable FileStamp seen;
-    /** The file as it was when it was last known to be at rest. */
-    private volatile @Nullable FileStamp rested;
+    /** The stamp from the latest poll, or null until the file is watched. */
+    private volatile @Nullable FileStamp lastPolled;
+    /** The latest stamp at which the file was known to be completely written. */
+    private volatile @Nullable FileStamp lastStable;
 
-    private volatile @Nullable Watcher watching;
-    private boolean hurried;
-    private boolean glancing;
+    private volatile @Nullable Watcher activeWatcher;
+    private boolean fastPollEnabled;
+    private boolean fastPollScheduled;
 
-    /** A file that is looked at five times a second while it is watched. */
+    /** Creates a store that polls the file five times per second while it is watched. */
     public FileStore(Path file) {
-        this(file, INTERVAL, null);
+        this(file, DEFAULT_POLL_INTERVAL, null);
     }
 
     /**
-     * A file whose changes are reported within two intervals.
+     * Creates a store that reports changes within two poll intervals.
      *
-     * @param interval 10 milliseconds or more: it must exceed the grain of the file system's times
-     * @param scheduler what runs the looks; null for a daemon thread of its own
+     * @param interval the poll interval; at least 10 milliseconds, so that it exceeds the file system's timestamp
+     *     resolution
+     * @param scheduler runs the polls, or null to use a dedicated daemon thread
      */
     public FileStore(Path file, Duration interval, @Nullable Scheduler scheduler) {
-        this(file, interval, scheduler, PATIENCE);
+        this(file, interval, scheduler, DEFAULT_TIMEOUT);
     }
 
-    FileStore(Path file, Duration interval, @Nullable Scheduler scheduler, Duration patience) {
+    FileStore(Path file, Duration interval, @Nullable Scheduler scheduler, Duration timeout) {
         if (interval.compareTo(Duration.ofMillis(10)) < 0) {
             throw new IllegalArgumentException("interval must be 10 ms or more (was " + interval + ")");
         }
         this.file = file;
         this.interval = interval;
-        this.patience = patience;
+        this.timeout = timeout;
         this.scheduler = scheduler == null ? ownThread : scheduler;
     }
 
@@ -89,8 +91,8 @@ public final class FileStore implements Store {
     }
 
     @Override
-    public Revision parse(Content content, int nodesInUse) {
-        return CutFiles.parse(content.bytes(), name(), nodesInUse);
+    public Revision parse(Content content, int currentNodeCount) {
+        return TruncationDetector.parse(content.bytes(), name(), currentNodeCount);
     }
 
     @Override
@@ -105,29 +107,34 @@ public final class FileStore implements Store {
 
     @Override
     public Optional<Content> read() {
-        for (long left = patience.dividedBy(INTERVAL); left >= 0; left--) {
+        for (long retriesLeft = timeout.dividedBy(DEFAULT_POLL_INTERVAL); retriesLeft >= 0; retriesLeft--) {
             if (Files.notExists(file)) {
                 return Optional.empty();
             }
             FileStamp stamp = FileStamp.of(file);
-            FileStamp earlier = seen;
-            if (earlier != null && stamp.isNoFile()) { // to read it could take for ever
+            FileStamp previous = lastPolled;
+            if (previous != null && stamp.isSpecialFile()) { // reading it could block forever
                 throw new StoreException(
-                        name(), "must be a file to be watched (was a pipe or a device): put a file in its place");
+                        name(),
+                        "must be a regular file to be watched (was a pipe or a device): replace it with a file");
             }
-            if (earlier != null && !stamp.equals(rested) && !stamp.isWhole()) {
-                pause(interval.compareTo(INTERVAL) < 0 ? interval : INTERVAL); // somebody may be writing into it
+            if (previous != null && !stamp.equals(lastStable) && !stamp.isMarkedComplete()) {
+                pause(
+                        interval.compareTo(DEFAULT_POLL_INTERVAL) < 0
+                                ? interval
+                                : DEFAULT_POLL_INTERVAL); // another process may still be writing
             }
-            byte[] bytes = bytes(file);
+            byte[] bytes = readBytes(file);
             if (FileStamp.of(file).equals(stamp)) {
-                rested = stamp;
+                lastStable = stamp;
                 return Optional.of(new Content(bytes, stamp));
             }
         }
-        throw new StoreException(name(), "cannot be read, because it changes all the time: see who writes it");
+        throw new StoreException(
+                name(), "cannot be read because it keeps changing: find the process that is writing it");
     }
 
-    private static byte[] bytes(Path path) {
+    private static byte[] readBytes(Path path) {
         try {
             return DocumentFile.read(path);
         } catch (DocumentException e) {
@@ -137,68 +144,72 @@ public final class FileStore implements Store {
 
     @Override
     public void watch(Watcher watcher) {
-        watching = watcher;
-        seen = FileStamp.of(file);
-        scheduler.after(interval, () -> look(watcher, null));
+        activeWatcher = watcher;
+        lastPolled = FileStamp.of(file);
+        scheduler.after(interval, () -> poll(watcher, null));
     }
 
-    private void look(Watcher watcher, @Nullable FileStamp reported) {
+    private void poll(Watcher watcher, @Nullable FileStamp reported) {
         if (closing.getCount() == 0) {
             return;
         }
         FileStamp stamp = FileStamp.of(file);
-        boolean atRest = stamp.equals(seen) || stamp.isWhole();
-        seen = stamp;
-        scheduler.after(interval, () -> look(watcher, atRest ? stamp : null));
-        if (atRest && !stamp.equals(reported)) {
-            rested = stamp;
+        boolean isStable = stamp.equals(lastPolled) || stamp.isMarkedComplete();
+        lastPolled = stamp;
+        scheduler.after(interval, () -> poll(watcher, isStable ? stamp : null));
+        if (isStable && !stamp.equals(reported)) {
+            lastStable = stamp;
             watcher.onChange();
         }
     }
 
     @Override
-    public synchronized void hurry(boolean wanted) {
-        hurried = wanted;
-        if (!glancing) {
-            glanceLater(null);
+    public synchronized void hurry(boolean enabled) {
+        fastPollEnabled = enabled;
+        if (!fastPollScheduled) {
+            scheduleFastPoll(null);
         }
     }
 
-    private synchronized void glanceLater(@Nullable FileStamp before) {
-        glancing = hurried && closing.getCount() > 0;
-        if (glancing) {
-            scheduler.after(HURRIED, () -> glance(before));
+    private synchronized void scheduleFastPoll(@Nullable FileStamp previous) {
+        fastPollScheduled = fastPollEnabled && closing.getCount() > 0;
+        if (fastPollScheduled) {
+            scheduler.after(FAST_POLL_INTERVAL, () -> fastPoll(previous));
         }
     }
 
-    /** A quick look between the usual ones. A file that is written by hand still gets its full time to come to rest. */
-    private void glance(@Nullable FileStamp before) {
+    /**
+     * Polls between the regular polls. Reports only files written by Clockwise, so a manual edit still has a full
+     * interval to finish.
+     */
+    private void fastPoll(@Nullable FileStamp previous) {
         FileStamp stamp = FileStamp.of(file);
-        Watcher watcher = watching;
-        glanceLater(stamp);
-        if (watcher != null && stamp.isWhole() && !stamp.equals(before)) {
+        Watcher watcher = activeWatcher;
+        scheduleFastPoll(stamp);
+        if (watcher != null && stamp.isMarkedComplete() && !stamp.equals(previous)) {
             watcher.onChange();
         }
     }
 
     /**
-     * Refuses a file that Kubernetes has mounted. It lies in the folder that a link {@code ..data} points to.
+     * Rejects a file mounted by Kubernetes, recognized by an ancestor directory that is the target of a {@code ..data}
+     * link.
      *
-     * @throws StoreException if it is one
+     * @throws StoreException if the file is a mounted ConfigMap or Secret
      */
     public static void refuseConfigMap(Path file) {
         try {
-            for (Path folder = file.toRealPath().getParent(); folder != null; folder = folder.getParent()) {
-                Path link = folder.resolveSibling("..data");
-                if (Files.isSymbolicLink(link) && Files.isSameFile(link, folder)) {
+            for (Path directory = file.toRealPath().getParent(); directory != null; directory = directory.getParent()) {
+                Path link = directory.resolveSibling("..data");
+                if (Files.isSymbolicLink(link) && Files.isSameFile(link, directory)) {
                     throw new StoreException(
                             file.toString(),
-                            "is a mounted Kubernetes ConfigMap or Secret, which can only be followed:"
-                                    + " change it with kubectl and raise its version, or use etcd or ZooKeeper; nothing was changed");
+                            "is a mounted Kubernetes ConfigMap or Secret, which is read-only: change it"
+                                    + " with kubectl and raise its version, or use etcd or ZooKeeper; nothing was changed");
                 }
             }
         } catch (IOException e) {
-            // No mount is there. Whoever writes the file hears what is wrong with it.
+            // Not a mount. Any I/O problem is reported when the file is written.
         }
     }
 
@@ -206,12 +217,12 @@ public final class FileStore implements Store {
     public boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
         refuseConfigMap(file);
         try {
-            Path target = target();
-            for (long left = patience.dividedBy(PAUSE); left >= 0; left--) {
-                try (LockFile lock = LockFile.tryTake(target)) {
+            Path target = realPath();
+            for (long retriesLeft = timeout.dividedBy(LOCK_RETRY_DELAY); retriesLeft >= 0; retriesLeft--) {
+                try (LockFile lock = LockFile.tryAcquire(target)) {
                     if (lock != null) {
                         boolean unchanged = Arrays.equals(
-                                Files.notExists(target) ? null : bytes(target),
+                                Files.notExists(target) ? null : readBytes(target),
                                 expected == null ? null : expected.bytes());
                         if (unchanged) {
                             write(target, document, added, dropped);
@@ -219,13 +230,13 @@ public final class FileStore implements Store {
                         return unchanged;
                     }
                 }
-                pause(PAUSE);
+                pause(LOCK_RETRY_DELAY);
             }
             throw new StoreException(
                     name(),
-                    "must be free to be replaced (another process has held "
-                            + LockFile.beside(target).getFileName() + " for " + patience.toSeconds()
-                            + " s): see whether it hangs; nothing was changed");
+                    "is locked (another process has held "
+                            + LockFile.pathFor(target).getFileName() + " for " + timeout.toSeconds()
+                            + " s): check whether that process is stuck; nothing was changed");
         } catch (IOException e) {
             throw new StoreException(
                     name(), "cannot be replaced: " + DocumentFile.reason(e) + "; the file is unchanged", e);
@@ -236,28 +247,31 @@ public final class FileStore implements Store {
     public boolean mayReplace() {
         try {
             refuseConfigMap(file);
-            Path target = target();
-            return Stream.of(target, target.resolveSibling("."), LockFile.beside(target), history(target))
+            Path target = realPath();
+            return Stream.of(target, target.resolveSibling("."), LockFile.pathFor(target), historyDirectory(target))
                     .allMatch(path -> Files.isWritable(path) || Files.notExists(path));
         } catch (IOException | StoreException noAccess) {
             return false;
         }
     }
 
-    /** The history comes first. A crash then leaves an entry above the document's version, which readers ignore. */
+    /**
+     * Writes the history before the document. A crash in between leaves an entry newer than the document, which readers
+     * ignore.
+     */
     private void write(Path target, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) throws IOException {
-        Path folder = history(target);
-        if (!added.isEmpty() && !Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            FileRights.copy(target, Files.createDirectory(folder));
+        Path directory = historyDirectory(target);
+        if (!added.isEmpty() && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            FilePermissions.copy(target, Files.createDirectory(directory));
         }
         for (long version : dropped) {
             Files.deleteIfExists(entryFile(target, version));
         }
         try {
             for (Map.Entry<Long, byte[]> entry : added.entrySet()) {
-                FileReplacement.replace(entryFile(target, entry.getKey()), entry.getValue(), target);
+                AtomicFileReplacer.replace(entryFile(target, entry.getKey()), entry.getValue(), target);
             }
-            rested = FileReplacement.replace(target, document, target);
+            lastStable = AtomicFileReplacer.replace(target, document, target);
         } catch (IOException e) {
             for (long version : added.keySet()) {
                 Files.deleteIfExists(entryFile(target, version));
@@ -269,11 +283,11 @@ public final class FileStore implements Store {
     @Override
     public List<Long> versions() {
         try {
-            Path folder = history(target());
-            if (!Files.isDirectory(folder)) {
+            Path directory = historyDirectory(realPath());
+            if (!Files.isDirectory(directory)) {
                 return List.of();
             }
-            try (Stream<Path> files = Files.list(folder)) {
+            try (Stream<Path> files = Files.list(directory)) {
                 return files.map(path -> path.getFileName().toString())
                         .filter(name -> name.matches("[0-9]{1,19}\\.gz"))
                         .map(name -> Long.parseUnsignedLong(name.substring(0, name.indexOf('.'))))
@@ -282,47 +296,47 @@ public final class FileStore implements Store {
                         .toList();
             }
         } catch (IOException e) {
-            throw noHistory(e);
+            throw historyReadError(e);
         }
     }
 
     @Override
     public Optional<byte[]> entry(long version) {
         try {
-            Path entry = entryFile(target(), version);
-            return Files.isRegularFile(entry) ? Optional.of(bytes(entry)) : Optional.empty();
+            Path entry = entryFile(realPath(), version);
+            return Files.isRegularFile(entry) ? Optional.of(readBytes(entry)) : Optional.empty();
         } catch (IOException e) {
-            throw noHistory(e);
+            throw historyReadError(e);
         }
     }
 
-    private StoreException noHistory(IOException problem) {
+    private StoreException historyReadError(IOException problem) {
         return new StoreException(name(), "its history cannot be read: " + DocumentFile.reason(problem), problem);
     }
 
-    /** The real path of the file, which need not exist. */
-    private Path target() throws IOException {
+    /** Returns the real path of the file, which need not exist. */
+    private Path realPath() throws IOException {
         return Files.exists(file)
                 ? file.toRealPath()
                 : file.resolveSibling(".").toRealPath().resolve(file.getFileName());
     }
 
-    private static Path history(Path target) {
+    private static Path historyDirectory(Path target) {
         return target.resolveSibling("." + target.getFileName() + ".history");
     }
 
     private static Path entryFile(Path target, long version) {
-        return history(target).resolve(version + ".gz");
+        return historyDirectory(target).resolve(version + ".gz");
     }
 
     private void pause(Duration time) {
         try {
             if (closing.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new StoreException(name(), "was closed while it waited; nothing was changed");
+                throw new StoreException(name(), "was closed while waiting; nothing was changed");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(name(), "was interrupted while it waited; nothing was changed", e);
+            throw new StoreException(name(), "was interrupted while waiting; nothing was changed", e);
         }
     }
 

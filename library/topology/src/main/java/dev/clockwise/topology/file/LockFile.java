@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The right to replace a file, held by one thread of one process of this host at a time. The system takes it back when
- * the process ends. The file beside it that stands for it stays: whoever deleted it could let two in.
+ * An exclusive, host-wide lock for replacing a file. The operating system releases it when the process exits. The lock
+ * file is never deleted, because that could let two writers acquire the lock.
  */
 final class LockFile implements AutoCloseable {
 
     /**
-     * The locks of this process. The system's locks are the process's: it would grant a second one here, and drop all
-     * when any channel to the file is closed.
+     * The locks held by this process. OS file locks are per process: they do not exclude other threads, and closing any
+     * channel to the file releases them.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -34,29 +34,29 @@ final class LockFile implements AutoCloseable {
         this.channel = channel;
     }
 
-    static Path beside(Path target) {
+    static Path pathFor(Path target) {
         return target.resolveSibling("." + target.getFileName() + ".lock");
     }
 
     /**
-     * The lock of a file; null while another holds it.
+     * Acquires the lock for a file, or returns null if it is already held.
      *
      * @param target the real path of the file
      */
-    static @Nullable LockFile tryTake(Path target) throws IOException {
-        Path path = beside(target);
+    static @Nullable LockFile tryAcquire(Path target) throws IOException {
+        Path path = pathFor(target);
         if (!HELD.add(path)) {
             return null;
         }
-        LockFile taken = null;
+        LockFile lock = null;
         try {
-            taken = tryLock(path, target);
+            lock = tryLock(path, target);
         } finally {
-            if (taken == null) {
+            if (lock == null) {
                 HELD.remove(path);
             }
         }
-        return taken;
+        return lock;
     }
 
     private static @Nullable LockFile tryLock(Path path, Path target) throws IOException {
@@ -72,16 +72,16 @@ final class LockFile implements AutoCloseable {
         return locked ? new LockFile(path, channel) : null;
     }
 
-    /** Who may write the target may lock it, whoever made the lock file. */
+    /** Opens the lock file. A new one gets the target's permissions, so anyone who can write the target can lock it. */
     private static FileChannel open(Path path, Path target) throws IOException {
         if (Files.isSymbolicLink(path)) {
-            throw new IOException("its lock " + path + " is a link");
+            throw new IOException("its lock file " + path + " is a symbolic link");
         }
         boolean isNew = !path.toFile().exists();
         FileChannel channel =
                 FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         if (isNew) {
-            FileRights.copy(target, path);
+            FilePermissions.copy(target, path);
         }
         return channel;
     }

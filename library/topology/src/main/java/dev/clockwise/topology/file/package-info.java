@@ -1,8 +1,8 @@
 /**
- * A topology in a file that the processes of one host share. Start at {@link FileStore}.
- * It polls the file's {@code FileStamp} to see changes.
- * To write, it takes the {@code LockFile} and compares the content. Then {@code FileReplacement} swaps the file in one step.
- * {@link FileRights} gives the new file the rights of the old one.
+ * Stores a topology in a file shared by the processes of one host. Start with {@link FileStore}, which detects changes
+ * by polling the file's {@code FileStamp}. To write, it acquires the {@code LockFile}, checks that the content is
+ * unchanged, and replaces the file with {@code AtomicFileReplacer}. {@link FilePermissions} copies the old file's
+ * permissions to the new one.
  */
 @NullMarked
 package dev.clockwise.topology.file;

@@ -6,7 +6,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.math.BigDecimal;
@@ -22,8 +22,8 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Writes the JSON of every verb: one document, or one object a line for streams of keys. A thin layer that gives nodes,
- * shares, keys and positions one spelling. Not thread-safe.
+ * A fluent JSON writer for command output, either a single document or one object per line. It gives nodes, shares,
+ * keys and positions a consistent representation. Not thread-safe.
  */
 public final class Json implements AutoCloseable {
 
@@ -34,26 +34,26 @@ public final class Json implements AutoCloseable {
 
     private final JsonGenerator generator;
 
-    /** A document that is written to an output, which stays open. */
+    /** Creates a writer. Closing it does not close the stream. */
     public Json(OutputStream out) {
         this.generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out);
     }
 
-    /** Writes a document of one object. The output stays open. */
+    /** Writes a document consisting of one object, without closing the stream. */
     public static void write(OutputStream out, Consumer<Json> fields) {
         try (Json json = new Json(out)) {
             json.object(() -> fields.accept(json));
         }
     }
 
-    /** Returns a document of one object. */
+    /** Renders a document consisting of one object to a string. */
     public static String render(Consumer<Json> fields) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         write(out, fields);
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** An object whose fields the body writes. */
+    /** Writes an object whose fields are written by {@code body}. */
     public Json object(Runnable body) {
         generator.writeStartObject();
         body.run();
@@ -61,7 +61,7 @@ public final class Json implements AutoCloseable {
         return this;
     }
 
-    /** A field with an object whose fields the body writes. */
+    /** Writes a field containing an object whose fields are written by {@code body}. */
     public Json object(String name, Runnable body) {
         generator.writeName(name);
         return object(body);
@@ -69,7 +69,7 @@ public final class Json implements AutoCloseable {
 
     /** Writes a field with an object for the value, or with null if there is no value. */
     public <T> Json objectOrNull(String name, @Nullable T value, Consumer<T> fields) {
-        return value == null ? nothing(name) : object(name, () -> fields.accept(value));
+        return value == null ? nullField(name) : object(name, () -> fields.accept(value));
     }
 
     /** Writes a field with an array that has one object for each item. */
@@ -77,22 +77,22 @@ public final class Json implements AutoCloseable {
         return array(name, items, item -> object(() -> fields.accept(item)));
     }
 
-    /** A field with an array, each element of which the consumer writes. */
-    public <T> Json array(String name, List<T> items, Consumer<T> each) {
+    /** Writes an array field, calling {@code elementWriter} for each item. */
+    public <T> Json array(String name, List<T> items, Consumer<T> elementWriter) {
         generator.writeName(name);
         generator.writeStartArray();
-        items.forEach(each);
+        items.forEach(elementWriter);
         generator.writeEndArray();
         return this;
     }
 
-    /** A field with text, or null. */
+    /** Writes a string field, which may be null. */
     public Json text(String name, @Nullable String value) {
         generator.writeName(name);
         return text(value);
     }
 
-    /** Text, or null. */
+    /** Writes a string value, which may be null. */
     public Json text(@Nullable String value) {
         if (value == null) {
             generator.writeNull();
@@ -102,65 +102,65 @@ public final class Json implements AutoCloseable {
         return this;
     }
 
-    /** A field with a whole number. */
+    /** Writes an integer field. */
     public Json number(String name, long value) {
         generator.writeName(name);
         generator.writeNumber(value);
         return this;
     }
 
-    /** A field with a number. */
+    /** Writes a floating-point field. */
     public Json number(String name, double value) {
         generator.writeName(name);
         generator.writeNumber(value);
         return this;
     }
 
-    /** A number in an array. */
+    /** Writes a number as an array element. */
     public Json number(double value) {
         generator.writeNumber(value);
         return this;
     }
 
-    /** A field that is true or false. */
+    /** Writes a boolean field. */
     public Json flag(String name, boolean value) {
         generator.writeName(name);
         generator.writeBoolean(value);
         return this;
     }
 
-    /** A field with JSON that was written elsewhere. */
+    /** Writes a field whose value is already serialized JSON. */
     public Json raw(String name, String json) {
         generator.writeName(name);
         generator.writeRawValue(json);
         return this;
     }
 
-    /** A field that is null. */
-    public Json nothing(String name) {
+    /** Writes a field with the value null. */
+    public Json nullField(String name) {
         generator.writeName(name);
         generator.writeNull();
         return this;
     }
 
-    /** A count, or null where nothing was counted. */
+    /** Writes an integer field, which may be null. */
     public Json count(String name, @Nullable Long value) {
-        return value == null ? nothing(name) : number(name, value.longValue());
+        return value == null ? nullField(name) : number(name, value.longValue());
     }
 
-    /** The id of a node, or null for no owner. */
+    /** Writes a node's id, or null for {@link Node#NONE}. */
     public Json node(String name, Node node) {
         return text(name, node.isNone() ? null : node.id());
     }
 
-    /** The exact decimal of a weight, as a number. */
+    /** Writes a weight as an exact decimal number. */
     public Json weight(String name, BigDecimal weight) {
         generator.writeName(name);
         generator.writeNumber(weight.toPlainString());
         return this;
     }
 
-    /** {@code share} as a decimal and {@code shareExact} as {@code "n/d"}. */
+    /** Writes {@code share} as a decimal and {@code shareExact} as {@code "n/d"}. */
     public Json share(Share share) {
         return number("share", share.toDouble()).text("shareExact", share.toFraction());
     }
@@ -183,9 +183,9 @@ public final class Json implements AutoCloseable {
                 .text("documentFingerprint", topology.documentFingerprint().toString());
     }
 
-    /** {@code key} as text, or {@code keyBase64} where it is not UTF-8. */
+    /** Writes {@code key} as a string, or {@code keyBase64} if the key is not valid UTF-8. */
     public Json key(byte[] bytes, int offset, int length) {
-        String text = Wording.decode(bytes, offset, length);
+        String text = Formatting.decode(bytes, offset, length);
         return text != null
                 ? text("key", text)
                 : text(
@@ -193,12 +193,12 @@ public final class Json implements AutoCloseable {
                         Base64.getEncoder().encodeToString(Arrays.copyOfRange(bytes, offset, offset + length)));
     }
 
-    /** A position as its space spells it, or null. */
+    /** Writes a position in hexadecimal, or null. */
     public Json position(String name, Space space, @Nullable Position position) {
         return text(name, position == null ? null : space.hex(position));
     }
 
-    /** Hands what was written so far to the output. */
+    /** Flushes buffered output to the stream. */
     public void flush() {
         generator.flush();
     }

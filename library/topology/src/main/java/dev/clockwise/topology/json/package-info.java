@@ -1,8 +1,7 @@
 /**
- * JSON output that the command and the server share. {@link Json} is the writer.
- * {@link ExplanationJson} writes how a key finds its owner.
- * {@link PublicAddress} removes the secrets from an address before it is shown.
- * Reading JSON is the job of package {@code document}.
+ * JSON output shared by the CLI and the server. {@link Json} is the writer, {@link ExplanationJson} serializes how a
+ * key maps to its owners, and {@link RedactedAddress} removes credentials from addresses. JSON parsing is in the
+ * {@code document} package.
  */
 @NullMarked
 package dev.clockwise.topology.json;

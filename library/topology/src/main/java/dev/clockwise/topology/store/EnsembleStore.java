@@ -15,23 +15,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stores on several servers share. A call is repeated until a member answers. A write whose answer was lost is
- * settled. A watch is checked each second, because a connection can go silent.
+ * Base class for the replicated stores, etcd and ZooKeeper. It retries requests until a member responds, determines the
+ * outcome of writes whose response was lost, and verifies the watch every second because a connection can fail
+ * silently.
  */
 abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeeperStore {
 
-    /** History entries lie below the document's path. Their names are this and the version. */
-    static final String ENTRY = "version-";
+    /** History entries are children of the document's path, named with this prefix and the version. */
+    static final String ENTRY_PREFIX = "version-";
 
-    private static final Pattern ENTRY_NAME = Pattern.compile(ENTRY + "[0-9]{1,19}");
+    private static final Pattern ENTRY_NAME = Pattern.compile(ENTRY_PREFIX + "[0-9]{1,19}");
 
-    /** Longer than the election of a leader. */
-    private static final int PATIENCE_SECONDS = 5;
+    /** Long enough to outlast a leader election. */
+    private static final int TIMEOUT_SECONDS = 5;
 
     private static final int RETRY_MILLIS = 100;
-    private static final int CHECK_MILLIS = 1000;
+    private static final int WATCH_CHECK_MILLIS = 1000;
 
-    /** One try. An {@link IOException} says that another try may succeed. A {@link StoreException} is final. */
+    /** A single attempt at a request. An {@link IOException} is retryable; a {@link StoreException} is not. */
     interface Attempt<T> {
         T run() throws IOException, InterruptedException;
     }
@@ -43,56 +44,62 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
         this.address = address;
     }
 
-    /** Tries to read the newest bytes at a path. */
+    /** Makes one attempt to read the latest content at a path. */
     abstract Optional<Content> tryRead(String path) throws IOException, InterruptedException;
 
-    /** Tries to list names below the document's path. */
+    /** Makes one attempt to list the children of the document's path. */
     abstract List<String> tryList() throws IOException, InterruptedException;
 
     /** Tries {@link #replace} once. */
     abstract boolean tryReplace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped)
             throws IOException, InterruptedException;
 
-    /** Sends a write that needs the rights of {@link #replace} and cannot take effect. Returns whether it was let in. */
-    abstract boolean tryRights() throws IOException, InterruptedException;
+    /**
+     * Sends a write that requires the same permissions as {@link #replace} but cannot take effect. Returns whether it
+     * was authorized.
+     */
+    abstract boolean tryCheckWritePermission() throws IOException, InterruptedException;
 
-    /** Renews the watch if it needs that. Returns the document's stamp, or 0 if there is none. One thread calls it. */
+    /**
+     * Renews the watch if necessary. Returns the document's stamp, or 0 if there is no document. Called only by the
+     * watch thread.
+     */
     abstract long tryWatch(Watcher watcher) throws IOException, InterruptedException;
 
-    /** Ends the connections. May be called twice. */
+    /** Closes the connections. Idempotent. */
     abstract void disconnect();
 
     @Override
     public String name() {
-        return address.shown();
+        return address.displayName();
     }
 
     @Override
     public Optional<Content> read() {
-        return patiently(() -> tryRead(address.path()));
+        return withRetries(() -> tryRead(address.path()));
     }
 
     @Override
     public Optional<byte[]> entry(long version) {
-        return patiently(() -> tryRead(entryPath(version))).map(Content::bytes);
+        return withRetries(() -> tryRead(entryPath(version))).map(Content::bytes);
     }
 
     @Override
     public List<Long> versions() {
-        return patiently(this::tryList).stream()
+        return withRetries(this::tryList).stream()
                 .filter(ENTRY_NAME.asMatchPredicate())
-                .map(name -> Long.parseUnsignedLong(name.substring(ENTRY.length())))
+                .map(name -> Long.parseUnsignedLong(name.substring(ENTRY_PREFIX.length())))
                 .sorted()
                 .toList();
     }
 
     @Override
     public boolean mayReplace() {
-        return patiently(this::tryRights);
+        return withRetries(this::tryCheckWritePermission);
     }
 
     String entryPath(long version) {
-        return address.path() + "/" + ENTRY + version;
+        return address.path() + "/" + ENTRY_PREFIX + version;
     }
 
     /*
@@ -101,24 +108,25 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
      */
     @Override
     public boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
-        AtomicBoolean unanswered = new AtomicBoolean();
+        AtomicBoolean responseLost = new AtomicBoolean();
         try {
-            boolean replaced = patiently(() -> {
+            boolean replaced = withRetries(() -> {
                 try {
                     return tryReplace(expected, document, added, dropped);
                 } catch (IOException | InterruptedException e) {
-                    unanswered.set(true);
+                    responseLost.set(true);
                     throw e;
                 }
             });
-            return replaced || (unanswered.get() && isInHistory(added));
+            return replaced || (responseLost.get() && isInHistory(added));
         } catch (StoreException e) {
-            if (!unanswered.get()) {
+            if (!responseLost.get()) {
                 throw e;
             }
             throw new StoreException(
                     name(),
-                    "the store did not confirm the change, so it may or may not hold: read the history before you try again",
+                    "the store did not confirm the change, so it may or may not have been applied: check"
+                            + " the history before you try again",
                     e);
         }
     }
@@ -127,23 +135,24 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
         long version = Collections.max(added.keySet());
         Optional<byte[]> found = entry(version);
         if (found.isEmpty() && versions().stream().anyMatch(other -> other > version)) {
-            throw new StoreException(name(), "version " + version + " may have left the history already");
+            throw new StoreException(name(), "version " + version + " may already have been pruned from the history");
         }
         return found.isPresent() && Arrays.equals(found.get(), added.get(version));
     }
 
-    private <T> T patiently(Attempt<T> attempt) {
-        long begin = System.nanoTime();
+    private <T> T withRetries(Attempt<T> attempt) {
+        long startNanos = System.nanoTime();
         try {
             for (int tries = 1; !closed.await(tries == 1 ? 0 : RETRY_MILLIS, TimeUnit.MILLISECONDS); tries++) {
                 try {
                     return attempt.run();
                 } catch (IOException e) {
-                    if (tries > 1 && System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+                    if (tries > 1 && System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
                         throw new StoreException(
                                 name(),
-                                "the store did not answer within " + PATIENCE_SECONDS + " s (" + e.getMessage()
-                                        + "): check the addresses, TLS, and that most members run",
+                                "the store did not respond within " + TIMEOUT_SECONDS + " s (" + e.getMessage()
+                                        + "): check the addresses, the TLS settings, and that a majority of"
+                                        + " members is running",
                                 e);
                     }
                 }
@@ -151,23 +160,23 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
             throw new StoreException(name(), "the store is closed");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(name(), "the wait for the store was interrupted", e);
+            throw new StoreException(name(), "interrupted while waiting for the store", e);
         }
     }
 
     @Override
     public void watch(Watcher watcher) {
-        Thread thread = new Thread(() -> follow(watcher), "clockwise-store-watch");
+        Thread thread = new Thread(() -> runWatchLoop(watcher), "clockwise-store-watch");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void follow(Watcher watcher) {
+    private void runWatchLoop(Watcher watcher) {
         OptionalLong reported = OptionalLong.empty();
         try {
             do {
                 try {
-                    OptionalLong stamp = OptionalLong.of(patiently(() -> tryWatch(watcher)));
+                    OptionalLong stamp = OptionalLong.of(withRetries(() -> tryWatch(watcher)));
                     if (!stamp.equals(reported)) {
                         reported = stamp;
                         watcher.onChange();
@@ -176,12 +185,12 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
                     reported = OptionalLong.empty();
                     if (closed.getCount() > 0) {
                         watcher.onAway(
-                                e instanceof StoreException known
-                                        ? known
+                                e instanceof StoreException storeException
+                                        ? storeException
                                         : new StoreException(name(), "the watch failed: " + e, e));
                     }
                 }
-            } while (!closed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS));
+            } while (!closed.await(WATCH_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

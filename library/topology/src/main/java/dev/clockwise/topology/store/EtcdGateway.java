@@ -24,64 +24,75 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls etcd's JSON gateway. It logs in, stays with one member, and turns to the next when that fails. Thread-safe. */
+/**
+ * A client for etcd's JSON gateway. It authenticates on demand, sends all requests to one member, and fails over to the
+ * next member on error. Thread-safe.
+ */
 final class EtcdGateway {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The codes of gRPC. etcd 3.4 reports a wrong password and a missing login as an invalid argument. */
-    private static final Set<Long> REFUSALS = Set.of(3L, 7L, 8L);
+    /**
+     * The gRPC codes INVALID_ARGUMENT, PERMISSION_DENIED and RESOURCE_EXHAUSTED. etcd 3.4 uses the first for wrong or
+     * missing credentials.
+     */
+    private static final Set<Long> NON_RETRYABLE_CODES = Set.of(3L, 7L, 8L);
 
     private static final Pattern LOGIN_NEEDED =
             Pattern.compile("invalid auth token|user name is empty|revision .* is old");
 
     private final StoreAddress address;
     private final HttpClient http;
-    private final AtomicInteger member;
+    private final AtomicInteger currentMember;
 
-    /** Null before the login; empty where etcd wants none. */
+    /** The auth token: null before authenticating, and empty if authentication is disabled. */
     private volatile @Nullable String token;
 
     EtcdGateway(StoreAddress address) {
-        if (address.tls() && address.members().stream().anyMatch(each -> each.contains("_"))) {
+        if (address.tls() && address.members().stream().anyMatch(host -> host.contains("_"))) {
             throw new StoreException(
-                    address.shown(),
-                    "Java's HTTPS client accepts no underscore in a host name: use another name of the host, or its IP address");
+                    address.displayName(),
+                    "Java's HTTPS client does not accept an underscore in a host name: use another name"
+                            + " for the host, or its IP address");
         }
         this.address = address;
-        member = new AtomicInteger(
+        currentMember = new AtomicInteger(
                 ThreadLocalRandom.current().nextInt(address.members().size()));
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        http = (address.tls() ? builder.sslContext(address.readTls()) : builder).build();
+        http = (address.tls() ? builder.sslContext(address.createSslContext()) : builder).build();
     }
 
-    /** The index of the member that gets the next call. */
-    int member() {
-        return member.get();
+    /** Returns the index of the member that will receive the next request. */
+    int currentMember() {
+        return currentMember.get();
     }
 
-    /** Calls a method once. An {@link IOException} says that another try may succeed. */
-    EtcdAnswer call(String method, String json) throws IOException, InterruptedException {
-        int asked = member.get();
+    /** Sends one request. An {@link IOException} means that a retry may succeed. */
+    EtcdResponse call(String method, String json) throws IOException, InterruptedException {
+        int memberIndex = currentMember.get();
         try {
             if (token == null && !address.user().isEmpty()) {
-                token = send(request(asked, "auth/authenticate", login(), null)).text("token");
+                token = send(request(memberIndex, "auth/authenticate", loginBody(), null))
+                        .text("token");
             }
-            return send(request(asked, method, json, token));
+            return send(request(memberIndex, method, json, token));
         } catch (IOException e) {
-            member.compareAndSet(asked, (asked + 1) % address.members().size());
+            currentMember.compareAndSet(
+                    memberIndex, (memberIndex + 1) % address.members().size());
             throw e;
         }
     }
 
-    /** Calls a method that answers in lines without end. To cancel the result closes the connection. */
+    /**
+     * Starts a request with a streaming, line-delimited response. Canceling the returned future closes the connection.
+     */
     Future<?> stream(String method, String json, Flow.Subscriber<String> lines) throws UnknownHostException {
         return http.sendAsync(
-                request(member.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
+                request(currentMember.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
     }
 
-    private String login() {
+    private String loginBody() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (Json json = new Json(bytes)) {
             json.object(() -> json.text("name", address.user()).text("password", address.password()));
@@ -89,7 +100,7 @@ final class EtcdGateway {
         return bytes.toString(UTF_8);
     }
 
-    /** The JDK's HTTP client refuses a host name with an underscore, so such a name is resolved here. */
+    /** Resolves host names that contain an underscore, because the JDK's HTTP client rejects them. */
     private static String authority(String member) throws UnknownHostException {
         if (!member.contains("_")) {
             return member;
@@ -99,12 +110,12 @@ final class EtcdGateway {
         return (host.contains(":") ? "[" + host + "]" : host) + member.substring(colon);
     }
 
-    private HttpRequest request(int asked, String method, String json, @Nullable String authorization)
+    private HttpRequest request(int memberIndex, String method, String json, @Nullable String authorization)
             throws UnknownHostException {
         URI uri = URI.create((address.tls() ? "https://" : "http://")
-                + authority(address.members().get(asked)) + "/v3/" + method);
+                + authority(address.members().get(memberIndex)) + "/v3/" + method);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .header("Grpc-Metadata-Hasleader", "true") // A member without a leader says so at once.
+                .header("Grpc-Metadata-Hasleader", "true") // Fail fast if the member has no leader.
                 .POST(HttpRequest.BodyPublishers.ofString(json));
         if (authorization != null && !authorization.isEmpty()) {
             request.header("Authorization", authorization);
@@ -113,11 +124,11 @@ final class EtcdGateway {
     }
 
     /* etcd 3.4 ends an error with HTTP trailers. The JDK ignores them, but with assertions on it loses the answer. */
-    private EtcdAnswer send(HttpRequest request) throws IOException, InterruptedException {
-        // The timeout of a request would end with the headers. This one covers the body too.
+    private EtcdResponse send(HttpRequest request) throws IOException, InterruptedException {
+        // HttpRequest's own timeout covers only the headers. Waiting on the future covers the body too.
         Future<HttpResponse<String>> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
         try {
-            return judge(response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            return parseResponse(response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(
                     e.getCause() instanceof SSLException tls ? "TLS: " + tls.getMessage() : "no connection", e);
@@ -126,30 +137,31 @@ final class EtcdGateway {
         }
     }
 
-    private EtcdAnswer judge(HttpResponse<String> response) throws IOException {
-        EtcdAnswer answer = EtcdAnswer.parse(response.body());
-        String message = answer.text("message").replace("etcdserver: ", "");
-        if (answer.number("revision") > 0 || message.equals("authentication is not enabled")) {
-            return answer;
+    private EtcdResponse parseResponse(HttpResponse<String> response) throws IOException {
+        EtcdResponse parsed = EtcdResponse.parse(response.body());
+        String message = parsed.text("message").replace("etcdserver: ", "");
+        if (parsed.number("revision") > 0 || message.equals("authentication is not enabled")) {
+            return parsed;
         }
         if (!address.user().isEmpty() && LOGIN_NEEDED.matcher(message).find()) {
             token = null;
         } else if (message.contains("too large") || message.contains("larger than max")) {
             throw new StoreException(
-                    address.shown(),
+                    address.displayName(),
                     "the change is too large: with its history entry it exceeds etcd's"
                             + " --max-request-bytes (usually 1.5 MiB): raise that, or use a file; nothing was changed");
-        } else if (REFUSALS.contains(answer.number("code"))
+        } else if (NON_RETRYABLE_CODES.contains(parsed.number("code"))
                 || LOGIN_NEEDED.matcher(message).find()) {
             throw new StoreException(
-                    address.shown(),
-                    "etcd refuses (" + message + "): check the user, the password, the rights and etcd's alarms");
+                    address.displayName(),
+                    "etcd rejected the request (" + message
+                            + "): check the user, the password, the permissions and etcd's alarms");
         }
         String remedy =
                 response.statusCode() == 404 ? "; etcd 3.4 with --config-file needs enable-grpc-gateway: true" : "";
         throw new IOException(
                 message.isEmpty()
-                        ? "HTTP " + response.statusCode() + " is no answer of etcd's gateway" + remedy
+                        ? "HTTP " + response.statusCode() + " is not a valid response from etcd's gateway" + remedy
                         : message);
     }
 }

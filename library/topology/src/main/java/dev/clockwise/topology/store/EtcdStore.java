@@ -14,26 +14,28 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document under a key of etcd, with its history entries under longer keys. The stamp is the key's {@code mod_revision}.
- * A watch always begins at the present, and the document is read after that. So compaction cannot harm it.
+ * A {@link Store} that keeps the document under an etcd key and its history entries under child keys. The stamp is the
+ * key's {@code mod_revision}. A watch always starts at the current revision and is followed by a read, so compaction
+ * cannot cause a missed change.
  */
 public final class EtcdStore extends EnsembleStore {
 
-    private static final int USUAL_PORT = 2379;
+    private static final int DEFAULT_PORT = 2379;
 
     private final EtcdGateway gateway;
-    private volatile @Nullable Events events;
+    private volatile @Nullable WatchStream watchStream;
 
-    /** The stamp at the last check. A watch that has not notified of it by the next check is silent. */
-    private long checked;
+    /** The stamp seen by the previous check. A watch that has not delivered it by the next check is considered dead. */
+    private long lastCheckedStamp;
 
     private EtcdStore(StoreAddress address) {
         super(address);
         gateway = new EtcdGateway(address);
     }
 
+    /** Opens the store at an {@code etcd://HOSTS/KEY} address. */
     public static Store open(String name) {
-        return new EtcdStore(StoreAddress.parse(name, USUAL_PORT));
+        return new EtcdStore(StoreAddress.parse(name, DEFAULT_PORT));
     }
 
     @Override
@@ -41,22 +43,22 @@ public final class EtcdStore extends EnsembleStore {
         return content(gateway.call("kv/range", "{" + key(path) + "}"));
     }
 
-    private static Optional<Content> content(EtcdAnswer answer) {
-        long stamp = answer.number("mod_revision");
+    private static Optional<Content> content(EtcdResponse response) {
+        long stamp = response.number("mod_revision");
         return stamp == 0
                 ? Optional.empty()
-                : Optional.of(new Content(Base64.getDecoder().decode(answer.text("value")), stamp));
+                : Optional.of(new Content(Base64.getDecoder().decode(response.text("value")), stamp));
     }
 
     @Override
     List<String> tryList() throws IOException, InterruptedException {
-        String folder = address.path() + "/";
-        String end = field("range_end", (folder + ENTRY + ":").getBytes(UTF_8)); // The colon follows the digits.
+        String prefix = address.path() + "/";
+        String end = field("range_end", (prefix + ENTRY_PREFIX + ":").getBytes(UTF_8)); // ':' sorts directly after '9'.
         return gateway
-                .call("kv/range", "{\"keys_only\":true," + key(folder + ENTRY) + "," + end + "}")
+                .call("kv/range", "{\"keys_only\":true," + key(prefix + ENTRY_PREFIX) + "," + end + "}")
                 .all("key")
                 .stream()
-                .map(key -> new String(Base64.getDecoder().decode(key), UTF_8).substring(folder.length()))
+                .map(key -> new String(Base64.getDecoder().decode(key), UTF_8).substring(prefix.length()))
                 .toList();
     }
 
@@ -65,23 +67,26 @@ public final class EtcdStore extends EnsembleStore {
             throws IOException, InterruptedException {
         String unchanged = "{\"target\":\"MOD\",\"result\":\"EQUAL\"," + key(address.path()) + ",\"mod_revision\":"
                 + (expected == null ? "0" : expected.stamp()) + "}";
-        StringJoiner steps = new StringJoiner(",").add(put(address.path(), document));
-        added.forEach((version, entry) -> steps.add(put(entryPath(version), entry)));
-        dropped.forEach(version -> steps.add("{\"request_delete_range\":{" + key(entryPath(version)) + "}}"));
-        return gateway.call("kv/txn", "{\"compare\":[" + unchanged + "],\"success\":[" + steps + "]}")
+        StringJoiner operations = new StringJoiner(",").add(put(address.path(), document));
+        added.forEach((version, entry) -> operations.add(put(entryPath(version), entry)));
+        dropped.forEach(version -> operations.add("{\"request_delete_range\":{" + key(entryPath(version)) + "}}"));
+        return gateway.call("kv/txn", "{\"compare\":[" + unchanged + "],\"success\":[" + operations + "]}")
                 .text("succeeded")
                 .equals("true");
     }
 
-    /** etcd checks the rights for all steps before it compares. No revision is negative. */
+    /**
+     * etcd authorizes all operations before evaluating the comparison, which always fails because revisions are never
+     * negative.
+     */
     @Override
-    boolean tryRights() throws IOException, InterruptedException {
-        String never = "{\"target\":\"MOD\",\"result\":\"LESS\"," + key(address.path()) + ",\"mod_revision\":0}";
-        String steps = put(address.path(), new byte[0]) + "," + put(entryPath(0), new byte[0]);
+    boolean tryCheckWritePermission() throws IOException, InterruptedException {
+        String alwaysFalse = "{\"target\":\"MOD\",\"result\":\"LESS\"," + key(address.path()) + ",\"mod_revision\":0}";
+        String operations = put(address.path(), new byte[0]) + "," + put(entryPath(0), new byte[0]);
         try {
-            gateway.call("kv/txn", "{\"compare\":[" + never + "],\"success\":[" + steps + "]}");
+            gateway.call("kv/txn", "{\"compare\":[" + alwaysFalse + "],\"success\":[" + operations + "]}");
             return true;
-        } catch (StoreException refused) {
+        } catch (StoreException e) {
             return false;
         }
     }
@@ -102,27 +107,27 @@ public final class EtcdStore extends EnsembleStore {
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         long stamp = gateway.call("kv/range", "{\"keys_only\":true," + key(address.path()) + "}")
                 .number("mod_revision");
-        Events old = events;
-        if (old == null || old.member != gateway.member() || old.heard < checked) {
+        WatchStream old = watchStream;
+        if (old == null || old.member != gateway.currentMember() || old.lastRevision < lastCheckedStamp) {
             disconnect();
-            Events fresh = new Events(watcher, gateway.member());
+            WatchStream fresh = new WatchStream(watcher, gateway.currentMember());
             fresh.connection = gateway.stream("watch", "{\"create_request\":{" + key(address.path()) + "}}", fresh);
-            events = fresh;
+            watchStream = fresh;
         }
-        checked = stamp;
+        lastCheckedStamp = stamp;
         return stamp;
     }
 
     @Override
     void disconnect() {
-        Events last = events;
+        WatchStream last = watchStream;
         if (last != null && last.connection != null) {
             last.connection.cancel(true);
         }
     }
 
-    /** The lines of one watch. The first says that the watch has begun. */
-    private static final class Events implements Flow.Subscriber<String> {
+    /** Receives the response lines of one watch. The first line confirms that the watch has started. */
+    private static final class WatchStream implements Flow.Subscriber<String> {
 
         private static final long NOT_RUNNING = -1;
 
@@ -130,10 +135,10 @@ public final class EtcdStore extends EnsembleStore {
         private final int member;
         private @Nullable Future<?> connection;
 
-        /** The revision of the last line. */
-        private volatile long heard = NOT_RUNNING;
+        /** The etcd revision in the most recent line. */
+        private volatile long lastRevision = NOT_RUNNING;
 
-        Events(Watcher watcher, int member) {
+        WatchStream(Watcher watcher, int member) {
             this.watcher = watcher;
             this.member = member;
         }
@@ -145,25 +150,25 @@ public final class EtcdStore extends EnsembleStore {
 
         @Override
         public void onNext(String line) {
-            EtcdAnswer answer = EtcdAnswer.parse(line);
-            heard = answer.text("canceled").equals("true") ? NOT_RUNNING : answer.number("revision");
-            boolean oneWrite = answer.all("mod_revision").size() == 1
-                    && answer.all("value").size() == 1;
-            if (oneWrite) {
-                content(answer).ifPresent(watcher::onWritten);
+            EtcdResponse response = EtcdResponse.parse(line);
+            lastRevision = response.text("canceled").equals("true") ? NOT_RUNNING : response.number("revision");
+            boolean isSingleWrite = response.all("mod_revision").size() == 1
+                    && response.all("value").size() == 1;
+            if (isSingleWrite) {
+                content(response).ifPresent(watcher::onWritten);
             } else {
                 watcher.onChange();
             }
         }
 
         @Override
-        public void onError(Throwable broken) {
-            heard = NOT_RUNNING;
+        public void onError(Throwable error) {
+            lastRevision = NOT_RUNNING;
         }
 
         @Override
         public void onComplete() {
-            heard = NOT_RUNNING;
+            lastRevision = NOT_RUNNING;
         }
     }
 }

@@ -3,17 +3,17 @@ package dev.clockwise.topology.store;
 import java.time.Duration;
 
 /**
- * Runs steps later: all that sources know of time and threads, so that tests drive them by hand.
+ * Runs delayed tasks. Topology sources use it for all timing and threading, so tests can control both.
  *
- * <p>Thread-safe. Steps may run on any thread, also several at once, but never within {@link #after}.
+ * <p>Thread-safe. Tasks may run on any thread and concurrently, but never synchronously within {@link #after}.
  */
 @FunctionalInterface
 public interface Scheduler {
 
     /**
-     * Runs a step once, no sooner than {@code delay} from now. A scheduler that was closed drops it.
+     * Runs a task once, after at least {@code delay}. A closed scheduler discards the task.
      *
-     * @param delay zero or more
+     * @param delay zero or positive
      */
-    void after(Duration delay, Runnable step);
+    void after(Duration delay, Runnable task);
 }

@@ -7,43 +7,43 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A scheduler with one daemon thread of its own, which begins with the first step. Thread-safe. */
+/** A scheduler backed by a single daemon thread, which starts when the first task is submitted. Thread-safe. */
 public final class SchedulerThread implements Scheduler, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerThread.class);
 
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledThreadPoolExecutor executor;
 
-    /** A scheduler whose thread has that name. */
+    /** Creates a scheduler whose thread has the given name. */
     public SchedulerThread(String name) {
-        thread = new ScheduledThreadPoolExecutor(1, step -> {
-            Thread created = new Thread(step, name);
+        executor = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread created = new Thread(task, name);
             created.setDaemon(true);
             return created;
         });
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
-    public void after(Duration delay, Runnable step) {
+    public void after(Duration delay, Runnable task) {
         try {
-            var unused = thread.schedule(() -> run(step), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = executor.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("a step came after the scheduler was closed, and is dropped");
+            LOG.debug("discarding a task submitted after the scheduler was closed");
         }
     }
 
-    private static void run(Runnable step) {
+    private static void run(Runnable task) {
         try {
-            step.run();
+            task.run();
         } catch (RuntimeException e) {
-            LOG.error("a scheduled step failed, the next ones go on", e);
+            LOG.error("a scheduled task failed; later tasks still run", e);
         }
     }
 
-    /** Drops the steps that have not begun, and ends the thread after the one that has. */
+    /** Discards pending tasks and stops the thread once the running task finishes. */
     @Override
     public void close() {
-        thread.shutdown();
+        executor.shutdown();
     }
 }

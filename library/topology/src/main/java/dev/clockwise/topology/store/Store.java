@@ -10,100 +10,107 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one document and its history entries, as bytes. Thread-safe.
+ * Persists one topology document and its history entries as raw bytes. Thread-safe.
  *
- * <p>A store can be made while its servers are unreachable. Calls wait for their answer, but only some seconds. They throw
- * {@link StoreException} when the store is unreachable or refuses.
+ * <p>A store can be created while its servers are unreachable. Methods block for a few seconds at most, and throw
+ * {@link StoreException} if the store is unreachable or rejects the request.
  */
 public interface Store extends AutoCloseable {
 
     /**
-     * A document as it was read.
+     * A document as read from the store.
      *
-     * @param stamp differs after each write; only the store that made it looks into it
+     * @param stamp an opaque, store-specific value that changes with every write
      */
-    @SuppressWarnings("ArrayRecordComponent") // documents are large, and nobody changes or compares them
+    @SuppressWarnings("ArrayRecordComponent") // not copied: documents are large, and are never modified or compared
     record Content(byte[] bytes, Object stamp) {}
 
-    /** Hears of a store. All methods return at once, so any thread may call them. */
+    /** Receives change notifications from a store. Methods may be called from any thread and must not block. */
     interface Watcher {
 
         /**
-         * The document may have changed. Also called each time the watch begins to work: at first, and after the store was unreachable. A call too many does no harm.
+         * Called when the document may have changed, and whenever the watch is established or re-established. Spurious
+         * calls are harmless.
          */
         void onChange();
 
-        /** The same, from a store whose watch brings the document along. It may be replaced already. */
+        /**
+         * Called instead of {@link #onChange} if the notification includes the document. The content may already be
+         * outdated.
+         */
         default void onWritten(Content written) {
             onChange();
         }
 
-        /** Changes cannot be seen now. The store tries again by itself. */
+        /** Called when the watch is down and changes cannot be detected. The store retries automatically. */
         void onAway(StoreException problem);
     }
 
-    /** What messages call this store. It holds no secret. */
+    /** Returns the name of this store for use in messages. It contains no credentials. */
     String name();
 
-    /** The document, with every write that ended before this call; empty if there is none. */
+    /** Reads the document, reflecting all writes completed before this call. Returns empty if there is no document. */
     Optional<Content> read();
 
     /**
-     * Replaces the document if nobody wrote since it was read, and changes the history in the same step. A write that
-     * may have arrived never takes effect twice. If its outcome stays unknown, a {@link StoreException} says so.
+     * Atomically replaces the document and updates the history, provided that the document is unchanged since it was
+     * read. A retried write never takes effect twice. If the outcome cannot be determined, a {@link StoreException}
+     * says so.
      *
-     * @param expected what {@link #read} gave; null to create the document
-     * @param added history entries by version, one or two; each replaces an entry of the same version
-     * @param dropped a few versions of {@link #versions} whose entries go; none of them is in {@code added}
-     * @return false if somebody else wrote first; then nothing was changed
+     * @param expected the result of {@link #read}, or null to create the document
+     * @param added one or two history entries by version; each replaces any entry with the same version
+     * @param dropped a small subset of {@link #versions} to delete, disjoint from {@code added}
+     * @return false if another writer changed the document first, in which case nothing was changed
      */
     boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped);
 
     /**
-     * Whether this process has the rights for {@link #replace}. It changes nothing.
+     * Returns whether this process has permission to call {@link #replace}, without changing anything.
      *
-     * @throws StoreException if that is unknown, which is the default
+     * @throws StoreException if this cannot be determined, as in the default implementation
      */
     default boolean mayReplace() {
-        throw new StoreException(name(), "does not report its rights");
+        throw new StoreException(name(), "does not support permission checks");
     }
 
-    /** Whether others may reach this store while this process cannot. The default is true. */
+    /** Returns whether other processes may be able to reach this store while this one cannot. Defaults to true. */
     default boolean isRemote() {
         return true;
     }
 
     /**
-     * The revision in a document that was read.
+     * Parses a document read from this store.
      *
-     * @param nodesInUse how many nodes the last good document had, or 0; it helps to notice a document that was cut short
-     * @throws DocumentException if it is no topology document
+     * @param currentNodeCount the number of nodes in the last valid document, or 0; used to detect truncation
+     * @throws DocumentException if the content is not a valid topology document
      */
-    default Revision parse(Content content, int nodesInUse) {
+    default Revision parse(Content content, int currentNodeCount) {
         return TopologyDocument.parseRevision(content.bytes(), name());
     }
 
-    /** What to throw if there is no document. {@code remedy} says how to publish one. */
+    /** Creates the exception for a missing document. {@code remedy} explains how to publish one. */
     default DocumentException missing(String remedy) {
-        return new DocumentException(name(), "holds no topology: " + remedy);
+        return new DocumentException(name(), "contains no topology: " + remedy);
     }
 
-    /** Throws if {@link #read} may return a late copy of the document. By default it never does. */
+    /** Throws if {@link #read} may return an outdated copy of the document. Does nothing by default. */
     default void requireNewest() {}
 
-    /** The versions that have a history entry, lowest first. */
+    /** Returns the versions that have a history entry, in ascending order. */
     List<Long> versions();
 
-    /** The history entry of a version; empty if there is none. */
+    /** Returns the history entry for a version, or empty if there is none. */
     Optional<byte[]> entry(long version);
 
-    /** Notifies the watcher of changes until this store is closed. Called at most once. Does not wait or throw. */
+    /** Notifies the watcher of changes until this store is closed. Called at most once. Does not block or throw. */
     void watch(Watcher watcher);
 
-    /** Says whether clients may soon wait for the next change. A store that polls then does it more often. */
-    default void hurry(boolean wanted) {}
+    /**
+     * Hints that clients may soon be blocked until the next change. While enabled, a polling store polls more often.
+     */
+    default void hurry(boolean enabled) {}
 
-    /** Ends the watch and the connections. Does nothing the second time. */
+    /** Stops the watch and closes all connections. Idempotent. */
     @Override
     void close();
 }

@@ -2,7 +2,7 @@ package dev.clockwise.topology.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.topology.text.SavedText;
+import dev.clockwise.topology.text.TextDecoder;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -31,18 +31,18 @@ import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of {@code SCHEME://USER:PASSWORD@HOST:PORT,HOST:PORT/PATH?OPTION=VALUE}. Immutable.
+ * A parsed store URI of the form {@code SCHEME://USER:PASSWORD@HOST:PORT,HOST:PORT/PATH?OPTION=VALUE}. Immutable.
  *
- * @param shown the name without user, password and options
- * @param members each as {@code HOST:PORT}
- * @param user empty if there is none
- * @param ca the certificates to trust, in PEM; null for those of the JDK
- * @param identity the client's key and certificate, in one PEM file
+ * @param displayName the URI without credentials or options
+ * @param members the servers, each as {@code HOST:PORT}
+ * @param user the user name, or empty if there is none
+ * @param ca a PEM file of trusted certificates, or null for the JDK's defaults
+ * @param identity a PEM file with the client's key and certificate
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public record StoreAddress(
-        String shown,
+        String displayName,
         List<String> members,
         String path,
         String user,
@@ -58,114 +58,120 @@ public record StoreAddress(
                     + "(?<path>(?:/\\w[\\w.-]*)*)(?:\\?(?<options>[^@]*))?");
     private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
 
-    /** Reads a name. Its errors repeat no part that may be a secret. */
-    static StoreAddress parse(String name, int usualPort) {
+    /** Parses a store URI. Error messages never include parts that may be secret. */
+    static StoreAddress parse(String name, int defaultPort) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches() || parts.group("path").isEmpty() || "".equals(parts.group("user"))) {
             String scheme = name.substring(0, name.indexOf(':')) + "://";
             throw new StoreException(
                     scheme + "...",
-                    "this is no name of a store: write " + scheme
+                    "invalid store address: write " + scheme
                             + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
         }
-        StoreAddress address = of(parts, usualPort);
+        StoreAddress address = of(parts, defaultPort);
         if (address.user.isEmpty() != address.password.isEmpty()) {
             throw new StoreException(
-                    address.shown,
+                    address.displayName,
                     "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
         }
         return address;
     }
 
-    /** Reads a name of Redis servers, where the path and the user may be left out. Empty if it has another form. */
-    public static Optional<StoreAddress> parseRedis(String name, int usualPort) {
+    /** Parses a Redis URI, in which the path and user are optional. Returns empty if the syntax does not match. */
+    public static Optional<StoreAddress> parseRedis(String name, int defaultPort) {
         Matcher parts = NAME.matcher(name);
-        return parts.matches() ? Optional.of(of(parts, usualPort)) : Optional.empty();
+        return parts.matches() ? Optional.of(of(parts, defaultPort)) : Optional.empty();
     }
 
-    private static StoreAddress of(Matcher parts, int usualPort) {
-        String shown = parts.group("scheme").toLowerCase(Locale.ROOT) + parts.group("members") + parts.group("path");
-        Map<String, String> options = options(shown, parts.group("options"));
-        String user = decode(shown, parts.group("user"));
-        Path passwordFile = file(shown, options, "password-file");
-        String password =
-                passwordFile == null ? decode(shown, parts.group("password")) : firstLine(shown, passwordFile);
+    private static StoreAddress of(Matcher parts, int defaultPort) {
+        String displayName =
+                parts.group("scheme").toLowerCase(Locale.ROOT) + parts.group("members") + parts.group("path");
+        Map<String, String> options = parseOptions(displayName, parts.group("options"));
+        String user = decode(displayName, parts.group("user"));
+        Path passwordFile = file(displayName, options, "password-file");
+        String password = passwordFile == null
+                ? decode(displayName, parts.group("password"))
+                : firstLine(displayName, passwordFile);
 
         List<String> members = Stream.of(parts.group("members").split(",", -1))
-                .map(member -> withPort(shown, member, usualPort))
+                .map(member -> withPort(displayName, member, defaultPort))
                 .toList();
-        Path ca = file(shown, options, "ca");
-        Path identity = file(shown, options, "identity");
+        Path ca = file(displayName, options, "ca");
+        Path identity = file(displayName, options, "identity");
         boolean tls = options.containsKey("tls") || ca != null || identity != null;
-        return new StoreAddress(shown, members, parts.group("path"), user, password, tls, ca, identity);
+        return new StoreAddress(displayName, members, parts.group("path"), user, password, tls, ca, identity);
     }
 
-    private static String withPort(String shown, String member, int usualPort) {
+    private static String withPort(String displayName, String member, int defaultPort) {
         try {
-            // Container tools put underscores into host names, which URI refuses.
+            // Container tools put underscores in host names, which java.net.URI rejects.
             int port = new URI("//" + member.replace('_', 'x'))
                     .parseServerAuthority()
                     .getPort();
             if (port == 0 || port > 65_535) {
-                throw new StoreException(shown, "a port must be 1 to 65535 (was " + port + ")");
+                throw new StoreException(displayName, "a port must be 1 to 65535 (was " + port + ")");
             }
-            return port < 0 ? member + ":" + usualPort : member;
+            return port < 0 ? member + ":" + defaultPort : member;
         } catch (URISyntaxException e) {
-            throw new StoreException(shown, member + " is no name of a host: correct it", e);
+            throw new StoreException(displayName, member + " is not a valid host name: correct it", e);
         }
     }
 
-    private static Map<String, String> options(String shown, @Nullable String query) {
+    private static Map<String, String> parseOptions(String displayName, @Nullable String query) {
         Map<String, String> options = new HashMap<>();
         for (String option : query == null ? new String[0] : query.split("&", -1)) {
             if (!OPTION.matcher(option).matches()) {
                 throw new StoreException(
-                        shown,
+                        displayName,
                         "option " + (options.size() + 1)
                                 + " is unknown: use password-file=FILE, tls=true, ca=FILE or identity=FILE");
             }
-            String[] sides = option.split("=", 2);
-            options.put(sides[0], decode(shown, sides[1]));
+            String[] keyAndValue = option.split("=", 2);
+            options.put(keyAndValue[0], decode(displayName, keyAndValue[1]));
         }
         return options;
     }
 
-    private static String decode(String shown, @Nullable String text) {
+    private static String decode(String displayName, @Nullable String text) {
         try {
             return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
-        } catch (IllegalArgumentException quotesTheSecret) {
-            throw new StoreException(shown, "a % needs two hexadecimal digits after it: write %25 for the sign itself");
+        } catch (IllegalArgumentException mayContainSecret) {
+            throw new StoreException(
+                    displayName,
+                    "a % must be followed by two hexadecimal digits: write %25 for a literal percent sign");
         }
     }
 
-    private static @Nullable Path file(String shown, Map<String, String> options, String option) {
+    private static @Nullable Path file(String displayName, Map<String, String> options, String option) {
         String name = options.get(option);
         if (name == null) {
             return null;
         }
         if (!new File(name).canRead()) {
             throw new StoreException(
-                    shown, "the file of the option " + option + " cannot be read: check its path and rights");
+                    displayName,
+                    "the file given for option " + option + " cannot be read: check its path and permissions");
         }
         return Path.of(name);
     }
 
-    private static String firstLine(String shown, Path file) {
-        try (InputStream in = SavedText.open(Files.newInputStream(file));
+    private static String firstLine(String displayName, Path file) {
+        try (InputStream in = TextDecoder.open(Files.newInputStream(file));
                 BufferedReader text = new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()))) {
             return Objects.requireNonNullElse(text.readLine(), "");
         } catch (IOException e) {
-            throw new StoreException(shown, file + " cannot be read as text: put the password in its first line", e);
+            throw new StoreException(
+                    displayName, file + " cannot be read as text: put the password in its first line", e);
         }
     }
 
-    /** Reads the files of TLS. ZooKeeper's reader serves both stores, so they accept the same files. */
-    SSLContext readTls() {
+    /** Loads the TLS files. ZooKeeper's PEM reader is used for etcd too, so both stores accept the same files. */
+    SSLContext createSslContext() {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             KeyStore trusted = ca == null ? null : PemReader.loadTrustStore(ca.toFile());
             if (trusted != null && trusted.size() == 0) {
-                throw new StoreException(shown, ca + " holds no certificate: give a file in PEM");
+                throw new StoreException(displayName, ca + " contains no certificate: specify a PEM file");
             }
             trust.init(trusted);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -179,15 +185,15 @@ public record StoreAddress(
             return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new StoreException(
-                    shown,
-                    "the files of TLS cannot be used (" + e.getMessage()
-                            + "): give PEM, and in identity both the certificate and its key in PKCS #8",
+                    displayName,
+                    "the TLS files cannot be used (" + e.getMessage()
+                            + "): use PEM files, with both the certificate and its PKCS #8 key in the identity file",
                     e);
         }
     }
 
     @Override
     public String toString() {
-        return shown;
+        return displayName;
     }
 }

@@ -3,17 +3,17 @@ package dev.clockwise.topology.store;
 import dev.clockwise.topology.document.DocumentException;
 import org.jspecify.annotations.Nullable;
 
-/** A store that is unreachable or refuses, reported in one line. Immutable. */
+/** Thrown when a topology store is unreachable or rejects a request. The message is a single line. Immutable. */
 public final class StoreException extends DocumentException {
 
     private static final long serialVersionUID = 1;
 
-    /** A problem of the store with that name. */
+    /** Creates an exception for the named store. */
     public StoreException(String store, String problem) {
         super(store, problem);
     }
 
-    /** A problem of the store with that name, and its cause. */
+    /** Creates an exception, with a cause, for the named store. */
     public StoreException(String store, String problem, @Nullable Throwable cause) {
         super(store, problem, cause);
     }

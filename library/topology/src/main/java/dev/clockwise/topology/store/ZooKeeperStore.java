@@ -28,37 +28,42 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document in a znode, with its history entries as children. The stamp is the id of the znode's last write.
+ * A {@link Store} that keeps the document in a znode and its history entries in child znodes. The stamp is the zxid of
+ * the znode's last write.
  *
- * <p>Curator keeps a session alive. No other class knows Curator, so it is loaded only where {@code zk://} is named.
+ * <p>Curator maintains the session. No other class references Curator, so it is loaded only for {@code zk://}
+ * addresses.
  */
 public final class ZooKeeperStore extends EnsembleStore {
 
-    private static final int USUAL_PORT = 2181;
+    private static final int DEFAULT_PORT = 2181;
 
-    /** The client leaves a silent member after two thirds of this. Nothing of ours is lost with a session. */
-    private static final int SESSION_MILLIS = 4500;
+    /**
+     * The client abandons an unresponsive member after two thirds of this time. Session expiry loses no data, since all
+     * znodes are persistent.
+     */
+    private static final int SESSION_TIMEOUT_MILLIS = 4500;
 
-    /** More than the bytes of one operation beside its path and content. */
-    private static final int OPERATION_BYTES = 512;
+    /** An upper bound on the size of one operation, excluding its path and content. */
+    private static final int OPERATION_OVERHEAD_BYTES = 512;
 
-    private interface Call<T> {
-        T on(ZooKeeper session) throws KeeperException, InterruptedException;
+    private interface Request<T> {
+        T execute(ZooKeeper session) throws KeeperException, InterruptedException;
     }
 
     private final CuratorFramework curator;
-    private final int largestWrite;
+    private final int maxWriteBytes;
     private long watchedSession;
 
     private ZooKeeperStore(StoreAddress address) {
         super(address);
         ZKClientConfig config = config(address);
-        largestWrite = config.getInt(ZKClientConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
+        maxWriteBytes = config.getInt(ZKClientConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
                 .connectString(String.join(",", address.members()))
-                .ensembleTracker(false) // The members' own addresses may be out of reach from here.
-                .sessionTimeoutMs(SESSION_MILLIS)
-                .connectionTimeoutMs(SESSION_MILLIS)
+                .ensembleTracker(false) // The addresses that members advertise may be unreachable from this host.
+                .sessionTimeoutMs(SESSION_TIMEOUT_MILLIS)
+                .connectionTimeoutMs(SESSION_TIMEOUT_MILLIS)
                 .retryPolicy(new RetryNTimes(0, 0))
                 .zkClientConfig(config);
         if (!address.user().isEmpty()) {
@@ -68,16 +73,17 @@ public final class ZooKeeperStore extends EnsembleStore {
         curator.start();
     }
 
+    /** Opens the store at a {@code zk://HOSTS/PATH} address. */
     public static Store open(String name) {
-        return new ZooKeeperStore(StoreAddress.parse(name, USUAL_PORT));
+        return new ZooKeeperStore(StoreAddress.parse(name, DEFAULT_PORT));
     }
 
     private static ZKClientConfig config(StoreAddress address) {
         ZKClientConfig config = new ZKClientConfig();
-        // SASL asks DNS for the name of an address. TLS would then check that name in place of the one given.
+        // SASL does a reverse DNS lookup, and TLS would then verify that name instead of the configured one.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (address.tls()) {
-            address.readTls(); // ZooKeeper would report a bad file only in its log.
+            address.createSslContext(); // Validate the files now; ZooKeeper would only log a bad file.
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -101,7 +107,7 @@ public final class ZooKeeperStore extends EnsembleStore {
                 Stat stat = new Stat();
                 byte[] bytes = session.getData(path, false, stat);
                 return Optional.of(new Content(bytes == null ? new byte[0] : bytes, stat.getMzxid()));
-            } catch (KeeperException.NoNodeException none) {
+            } catch (KeeperException.NoNodeException e) {
                 return Optional.empty();
             }
         });
@@ -112,7 +118,7 @@ public final class ZooKeeperStore extends EnsembleStore {
         return afterSync(session -> {
             try {
                 return session.getChildren(address.path(), false);
-            } catch (KeeperException.NoNodeException none) {
+            } catch (KeeperException.NoNodeException e) {
                 return List.of();
             }
         });
@@ -124,52 +130,53 @@ public final class ZooKeeperStore extends EnsembleStore {
         String path = address.path();
         long size = document.length
                 + added.values().stream().mapToLong(entry -> entry.length).sum()
-                + (1L + added.size() + dropped.size()) * (path.length() + OPERATION_BYTES);
-        if (size > largestWrite) { // The server would close the connection and give no reason.
+                + (1L + added.size() + dropped.size()) * (path.length() + OPERATION_OVERHEAD_BYTES);
+        if (size > maxWriteBytes) { // The server would close the connection and give no reason.
             throw new StoreException(
                     name(),
-                    "the change is too large: with its history entry it has " + size + " bytes, and ZooKeeper takes "
-                            + largestWrite + ": use a smaller document or a file; nothing was changed");
+                    "the change is too large: with its history entry it is " + size
+                            + " bytes, and ZooKeeper accepts at most " + maxWriteBytes
+                            + ": use a smaller document or a file; nothing was changed");
         }
         return afterSync(session -> {
             try {
-                List<Op> steps = new ArrayList<>();
-                List<ACL> rights;
+                List<Op> operations = new ArrayList<>();
+                List<ACL> acls;
                 if (expected == null) {
-                    rights = createParent(session, path);
-                    steps.add(Op.create(path, document, rights, CreateMode.PERSISTENT));
+                    acls = createParent(session, path);
+                    operations.add(Op.create(path, document, acls, CreateMode.PERSISTENT));
                 } else {
                     Stat stat = new Stat();
                     List<String> children = session.getChildren(path, false, stat);
                     if (!expected.stamp().equals(stat.getMzxid())) {
                         return false;
                     }
-                    rights = rights(session, path);
-                    steps.add(Op.setData(path, document, stat.getVersion()));
+                    acls = readAcls(session, path);
+                    operations.add(Op.setData(path, document, stat.getVersion()));
                     Stream.concat(dropped.stream(), added.keySet().stream())
-                            .filter(version -> children.contains(ENTRY + version))
-                            .forEach(version -> steps.add(Op.delete(entryPath(version), -1)));
+                            .filter(version -> children.contains(ENTRY_PREFIX + version))
+                            .forEach(version -> operations.add(Op.delete(entryPath(version), -1)));
                 }
                 added.forEach((version, entry) ->
-                        steps.add(Op.create(entryPath(version), entry, rights, CreateMode.PERSISTENT)));
-                session.multi(steps);
+                        operations.add(Op.create(entryPath(version), entry, acls, CreateMode.PERSISTENT)));
+                session.multi(operations);
                 return true;
             } catch (KeeperException.BadVersionException
                     | KeeperException.NoNodeException
-                    | KeeperException.NodeExistsException overtaken) {
+                    | KeeperException.NodeExistsException conflict) {
                 return false;
             }
         });
     }
 
-    /** The steps are atomic, and the last one names a version that no znode has. */
+    /** The transaction never commits, because its last operation expects an impossible znode version. */
     @Override
-    boolean tryRights() throws IOException, InterruptedException {
+    boolean tryCheckWritePermission() throws IOException, InterruptedException {
         String probe = address.path() + "/probe";
         return afterSync(session -> {
             try {
                 session.multi(List.of(
-                        Op.create(probe, new byte[0], rights(session, address.path()), CreateMode.PERSISTENT),
+                        Op.create(probe, new byte[0], readAcls(session, address.path()), CreateMode.PERSISTENT),
                         Op.delete(probe, -1),
                         Op.setData(address.path(), new byte[0], -2)));
                 return true;
@@ -181,33 +188,35 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
-    /** Creates what is missing above a path, and returns the parent's rights. Each new znode inherits them. */
+    /**
+     * Creates any missing ancestors of a path and returns the parent's ACLs. Each new znode inherits its parent's ACLs.
+     */
     private static List<ACL> createParent(ZooKeeper session, String path) throws KeeperException, InterruptedException {
         String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
         if (session.exists(parent, false) == null) {
             try {
                 session.create(parent, new byte[0], createParent(session, parent), CreateMode.PERSISTENT);
-            } catch (KeeperException.NodeExistsException same) {
-                // Another writer made it.
+            } catch (KeeperException.NodeExistsException e) {
+                // Another writer created it.
             }
         }
-        return rights(session, parent);
+        return readAcls(session, parent);
     }
 
-    private static List<ACL> rights(ZooKeeper session, String path) throws KeeperException, InterruptedException {
-        List<ACL> rights = session.getACL(path, null);
-        // Without the right ADMIN, each digest reads as "x". A copy of that would shut everybody out.
-        if (rights.stream().anyMatch(right -> right.getId().getId().endsWith(":x"))) {
+    private static List<ACL> readAcls(ZooKeeper session, String path) throws KeeperException, InterruptedException {
+        List<ACL> acls = session.getACL(path, null);
+        // Without the ADMIN permission, digests are masked as "x". Copying such an ACL would lock everyone out.
+        if (acls.stream().anyMatch(acl -> acl.getId().getId().endsWith(":x"))) {
             throw new KeeperException.NoAuthException();
         }
-        return rights;
+        return acls;
     }
 
     @Override
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         return afterSync(session -> {
             if (watchedSession != session.getSessionId()) {
-                session.addWatch(address.path(), event -> bring(session, watcher), AddWatchMode.PERSISTENT);
+                session.addWatch(address.path(), event -> fetchAndNotify(session, watcher), AddWatchMode.PERSISTENT);
                 watchedSession = session.getSessionId();
             }
             Stat stat = session.exists(address.path(), false);
@@ -215,26 +224,32 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
-    /** The member that reports a change has it already. So this read needs no sync, and a hold ends sooner. */
-    private void bring(ZooKeeper session, Watcher watcher) {
-        AsyncCallback.DataCallback report = (code, path, context, bytes, stat) -> {
+    /**
+     * Reads without a sync, since the member that reported the change already has it. This shortens the pause at
+     * cutover.
+     */
+    private void fetchAndNotify(ZooKeeper session, Watcher watcher) {
+        AsyncCallback.DataCallback callback = (code, path, context, bytes, stat) -> {
             if (code == KeeperException.Code.OK.intValue() && bytes != null) {
                 watcher.onWritten(new Content(bytes, stat.getMzxid()));
             } else {
                 watcher.onChange();
             }
         };
-        session.getData(address.path(), false, report, null);
+        session.getData(address.path(), false, callback, null);
     }
 
-    /** Makes a call after the member has caught up with its leader. A session keeps its order, so both leave at once. */
-    private <T> T afterSync(Call<T> call) throws IOException, InterruptedException {
+    /**
+     * Executes a request after the member has caught up with the leader. Requests in a session are ordered, so the sync
+     * and the request are pipelined.
+     */
+    private <T> T afterSync(Request<T> request) throws IOException, InterruptedException {
         ZooKeeper session = session();
         try {
             BlockingQueue<Integer> synced = new ArrayBlockingQueue<>(1);
             session.sync(address.path(), (code, path, context) -> synced.add(code), null);
-            T result = call.on(session);
-            Integer code = synced.poll(SESSION_MILLIS, TimeUnit.MILLISECONDS);
+            T result = request.execute(session);
+            Integer code = synced.poll(SESSION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             if (code == null || code != KeeperException.Code.OK.intValue()) {
                 throw new IOException("no connection");
             }
@@ -246,9 +261,10 @@ public final class ZooKeeperStore extends EnsembleStore {
                 case NOAUTH, AUTHFAILED ->
                     throw new StoreException(
                             name(),
-                            "ZooKeeper denies access: check the user, the password and the rights (r to read, cdrwa to change)",
+                            "ZooKeeper denied access: check the user, the password and the permissions"
+                                    + " (r to read, cdrwa to change)",
                             e);
-                default -> throw new StoreException(name(), "ZooKeeper refuses: " + e.getMessage(), e);
+                default -> throw new StoreException(name(), "ZooKeeper rejected the request: " + e.getMessage(), e);
             }
         }
     }

@@ -1,7 +1,7 @@
 /**
- * Where the bytes of a topology document are kept. Start at {@link Store}.
- * A store reads, replaces by compare-and-set, keeps history entries, and reports changes.
- * It does not understand what it keeps. The source on top of it has all rules about versions.
+ * Storage backends for topology documents. Start with {@link Store}. A store reads the document, replaces it with
+ * compare-and-set, keeps history entries and reports changes. It treats the content as opaque; the topology source
+ * built on it enforces all versioning rules.
  */
 @NullMarked
 package dev.clockwise.topology.store;

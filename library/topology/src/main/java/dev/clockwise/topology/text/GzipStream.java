@@ -7,39 +7,39 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Unpacks all members of a gzip stream, and informs people when it is damaged. */
+/** Decompresses all members of a gzip stream and reports corruption with a user-friendly message. */
 final class GzipStream extends GZIPInputStream {
 
-    private static final int BUFFER = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 16;
 
-    private GzipStream(InputStream packed) throws IOException {
-        super(packed, BUFFER);
+    private GzipStream(InputStream compressed) throws IOException {
+        super(compressed, BUFFER_BYTES);
     }
 
-    static InputStream of(InputStream packed) throws IOException {
+    static InputStream of(InputStream compressed) throws IOException {
         try {
-            return new GzipStream(new FilterInputStream(packed) {
-                /** Java 17 ends silently after a member if no byte is at hand, as happens on a pipe. */
+            return new GzipStream(new FilterInputStream(compressed) {
+                /** Java 17 silently stops after a gzip member if {@code available()} is 0, as can happen on a pipe. */
                 @Override
                 public int available() {
                     return 1;
                 }
             });
         } catch (EOFException | ZipException e) {
-            throw damaged(e);
+            throw corruptDataError(e);
         }
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
+    public int read(byte[] destination, int offset, int length) throws IOException {
         try {
-            return super.read(into, offset, length);
+            return super.read(destination, offset, length);
         } catch (EOFException | ZipException e) {
-            throw damaged(e);
+            throw corruptDataError(e);
         }
     }
 
-    private static IOException damaged(IOException cause) {
-        return new IOException("its gzip data is damaged or cut short: copy or pack it again", cause);
+    private static IOException corruptDataError(IOException cause) {
+        return new IOException("its gzip data is corrupt or truncated: copy or compress it again", cause);
     }
 }

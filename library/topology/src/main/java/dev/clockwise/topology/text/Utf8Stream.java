@@ -11,21 +11,24 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Gives a stream of another encoding in UTF-8. Not thread-safe. */
+/** Transcodes a stream from another encoding to UTF-8. Not thread-safe. */
 final class Utf8Stream extends InputStream {
 
-    private static final int CHARS = 1 << 13;
+    private static final int BUFFER_CHARS = 1 << 13;
 
-    /** So many characters in a row that read as pairs of ASCII bytes, with two line ends, are appended ASCII. */
-    private static final int LEAST_RUN = 6;
+    /**
+     * A run of this many characters that each look like two ASCII bytes, with two line breaks among them, is treated as
+     * appended ASCII.
+     */
+    private static final int MIN_ASCII_RUN = 6;
 
     private final Reader reader;
     private final Charset charset;
     private final CharsetEncoder encoder = StandardCharsets.UTF_8.newEncoder();
-    private final CharBuffer chars = CharBuffer.allocate(CHARS);
-    private final ByteBuffer bytes = ByteBuffer.allocate(3 * CHARS).flip();
+    private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS);
+    private final ByteBuffer bytes = ByteBuffer.allocate(3 * BUFFER_CHARS).flip();
 
-    private int run;
+    private int asciiRunLength;
     private int lineEndsInRun;
 
     Utf8Stream(InputStream in, Charset charset) {
@@ -39,20 +42,23 @@ final class Utf8Stream extends InputStream {
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
+    public int read(byte[] destination, int offset, int length) throws IOException {
         if (length > 0 && !fill()) {
             return -1;
         }
         int count = Math.min(length, bytes.remaining());
-        bytes.get(into, offset, count);
+        bytes.get(destination, offset, count);
         return count;
     }
 
-    /** Whether there are more bytes. Half of a surrogate pair waits in {@code chars} for its other half. */
+    /**
+     * Refills the byte buffer and returns whether data is available. An incomplete surrogate pair stays in
+     * {@code chars} for the next call.
+     */
     private boolean fill() throws IOException {
         try {
             while (!bytes.hasRemaining() && reader.read(chars) >= 0) {
-                refuseAppendedAscii(chars.flip());
+                rejectAppendedAscii(chars.flip());
                 var result = encoder.encode(chars, bytes.clear(), false);
                 if (result.isError()) {
                     result.throwException();
@@ -61,24 +67,30 @@ final class Utf8Stream extends InputStream {
                 bytes.flip();
             }
         } catch (CharacterCodingException e) {
-            throw new IOException("it begins as " + charset + ", but is not that to its end: save it as UTF-8", e);
+            throw new IOException(
+                    "it starts as " + charset
+                            + " but later contains bytes that are invalid in that encoding: save it as UTF-8",
+                    e);
         }
         return bytes.hasRemaining();
     }
 
-    /** ASCII that was appended to UTF-16 decodes without an error, mostly to Chinese characters. */
-    private void refuseAppendedAscii(CharBuffer text) throws CharacterCodingException {
+    /**
+     * Detects ASCII appended to a UTF-16 file, which would otherwise decode without error, mostly to Chinese
+     * characters.
+     */
+    private void rejectAppendedAscii(CharBuffer text) throws CharacterCodingException {
         for (int i = 0; i < text.limit(); i++) {
             char c = text.get(i);
             if (isText(c >> 8) && isText(c & 0xff)) {
-                run += c >> 8 == '\n' ? 0 : 1;
-                // Real text has the byte of a line end too: Gurmukhi letters as their high byte, and 上 as its low byte.
+                asciiRunLength += c >> 8 == '\n' ? 0 : 1;
+                // Genuine UTF-16 can contain 0x0a too: as the high byte of Gurmukhi letters and as the low byte of 上.
                 lineEndsInRun += (c >> 8 == '\n' || (c & 0xff) == '\n') && c != '上' ? 1 : 0;
             } else {
-                run = 0;
+                asciiRunLength = 0;
                 lineEndsInRun = 0;
             }
-            if (run >= LEAST_RUN && lineEndsInRun >= 2) {
+            if (asciiRunLength >= MIN_ASCII_RUN && lineEndsInRun >= 2) {
                 throw new CharacterCodingException();
             }
         }

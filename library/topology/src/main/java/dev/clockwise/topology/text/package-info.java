@@ -1,9 +1,9 @@
 /**
- * Text for and from people. {@link dev.clockwise.topology.text.Wording} writes numbers, plurals and lists, and escapes text
- * that comes from outside. Error messages, importers, the log and the command all use it.
+ * Text formatting and decoding. {@link dev.clockwise.topology.text.Formatting} formats numbers, plurals and lists and
+ * escapes untrusted text, for error messages, importers, logs and the CLI.
  *
- * <p>{@link dev.clockwise.topology.text.SavedText} reads a file as people saved it. {@code FileStart} describes how it is packed
- * and encoded; {@code GzipStream} and {@code Utf8Stream} undo that.
+ * <p>{@link dev.clockwise.topology.text.TextDecoder} decodes user-supplied files. {@code EncodingSniffer} detects their
+ * compression and encoding, and {@code GzipStream} and {@code Utf8Stream} convert them to UTF-8.
  */
 @NullMarked
 package dev.clockwise.topology.text;

@@ -114,7 +114,7 @@ class CustomRingDocumentTest {
     /** Over the whole space: the two share their key hash. */
     @ParameterizedTest
     @MethodSource("dialects")
-    void findsTheOwnersThatTheDialectFinds(
+    void customRingMatchesOwnersOfEquivalentDialect(
             String dialect, Map<String, String> parameters, String placement, String nodes) {
         Topology custom = parse(placement, nodes);
         RingRule ring = (RingRule) custom.rule();
@@ -132,7 +132,7 @@ class CustomRingDocumentTest {
 
     @ParameterizedTest
     @MethodSource("dialects")
-    void isWrittenAsItIsSaid(String dialect, Map<String, String> parameters, String placement, String nodes) {
+    void customRingRoundTrips(String dialect, Map<String, String> parameters, String placement, String nodes) {
         Topology custom = parse(placement, nodes);
         String written = TopologyDocument.write(custom, DocumentFormat.YAML);
         assertThat(written).as(dialect).contains("\nplacement:\n" + placement + "replicas: 1\n");
@@ -184,7 +184,7 @@ class CustomRingDocumentTest {
 
     @ParameterizedTest
     @MethodSource("counts")
-    void everyCountHasItsWordAndItsFingerprint(PointCount count) {
+    void everyPointCountHasDistinctNameAndFingerprint(PointCount count) {
         RingRule ring = RingRule.NATIVE.withCount(count);
         Topology read = parse(
                 "  { type: custom-ring, hash: xxh3_64, label: \"{id}{i:le32}\", count: " + count + " }\n",
@@ -197,7 +197,7 @@ class CustomRingDocumentTest {
     }
 
     @Test
-    void aCountThatNoDocumentKnowsIsNotWritten() {
+    void rejectsWritingUnknownPointCount() {
         PointCount own = new PointCount() {
             @Override
             public long of(Totals fleet, BigDecimal weight) {
@@ -217,11 +217,11 @@ class CustomRingDocumentTest {
         RingRule ring = RingRule.NATIVE.withCount(own);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(ring, List.of()), DocumentFormat.YAML))
-                .withMessageContaining("cannot say all of " + ring);
+                .withMessageContaining("cannot express " + ring);
     }
 
     @Test
-    void whoJoinsIsLastInTheListWhereTheRingGoesByIt() {
+    void joiningNodeIsListedLastIfRingUsesListOrder() {
         Topology topology = parse(KETAMA + "  label: \"{id}-{i}\"\n  tie: first-listed\n", """
                 nodes:
                   - { id: a, order: 4 }
@@ -239,7 +239,7 @@ class CustomRingDocumentTest {
     }
 
     @Test
-    void givenPointsHaveTiesByTheListAndAKeyPrefix() {
+    void explicitPointsSupportListOrderTiesAndKeyPrefix() {
         String placement =
                 "  { type: custom-ring, space: 100, hash: md5, points: given, keyPrefix: \"ns:\", tie: last-listed }\n";
         Topology topology = parse(placement, """

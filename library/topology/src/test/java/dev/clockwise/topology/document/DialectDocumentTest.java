@@ -66,12 +66,12 @@ class DialectDocumentTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void everyDialectWithEveryWordIsReadAsItIsWritten(DialectRule rule) {
+    void everyDialectRoundTripsWithEveryParameterChoice(DialectRule rule) {
         roundTrips(Topology.of(rule, List.of()));
     }
 
     @Test
-    void standardsAreLeftOut() {
+    void defaultParametersAreOmitted() {
         String document = document(
                 "{ dialect: envoy-ring-hash, minimumRingSize: 100, hashFunction: MURMUR_HASH_2 }",
                 "{ id: a, order: 0 }");
@@ -82,7 +82,7 @@ class DialectDocumentTest {
     }
 
     @Test
-    void attributesStandAfterTheZone() {
+    void attributesAreWrittenAfterZone() {
         String document = document(
                 "{ dialect: twemproxy-ketama, hash: md5, hashTag: \"{}\" }",
                 "{ id: \"10.0.0.2:6379\", order: 1 }",
@@ -107,7 +107,7 @@ class DialectDocumentTest {
     }
 
     @Test
-    void tokensOfCassandraAreItsOwnNumbers() {
+    void cassandraTokensUseCassandraNotation() {
         String document = document(
                 "{ dialect: cassandra-murmur3 }",
                 "{ id: a, tokens: \"-9223372036854775808,0\" }",
@@ -139,7 +139,7 @@ class DialectDocumentTest {
 
     /** One name of a field, three ways of writing it: the placement decides, also where it comes last. */
     @Test
-    void nodesMayStandBeforeThePlacement() {
+    void nodesMayPrecedePlacement() {
         String nodes = "clockwise: 1\nnodes: [ { id: a, tokens: \"%s\" } ]\nplacement: { %s }\n";
         assertThat(parse(String.format(nodes, "-5", "dialect: cassandra-murmur3"))
                         .nodes()
@@ -173,53 +173,52 @@ class DialectDocumentTest {
             dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
             dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
             dialect: envoy-ring-hash, maximumRingSize: 9000000 | id: a | 3:57: maximumRingSize must be at most 8388608 (was 9000000): lower it
-            dialect: kafka | id: a | 6:5: node "a" must have order in a placement by kafka, which is the number of the partition (it has none): add it; nothing was built
+            dialect: kafka | id: a | 6:5: node "a" must have order in a kafka placement (it has none): set it to the number of the partition; nothing was built
             dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes as the other system lists them; nothing was built
-            dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which this placement of dialect kafka does not ask for (has "b"): remove it
-            type: ring | id: a, order: 0 | 6:21: node "a" must not have order, which this placement of type ring does not ask for (has "0"): remove it
-            dialect: kafka | id: a, order: 0, slots: 7 | 6:31: node "a" must not have slots, as this placement makes them (has 1): remove them, or place by a placement of type slot-table
-            dialect: cassandra-murmur3 | id: a | 6:5: node "a" must have tokens, as they are given in this placement (has none): add tokens, or set its weight to 0
+            dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which a placement of dialect kafka does not use (has "b"): remove it
+            type: ring | id: a, order: 0 | 6:21: node "a" must not have order, which a placement of type ring does not use (has "0"): remove it
+            dialect: kafka | id: a, order: 0, slots: 7 | 6:31: node "a" must not have slots, because this placement generates them (has 1): remove them, or use a placement of type slot-table
+            dialect: cassandra-murmur3 | id: a | 6:5: node "a" must have tokens, because this placement does not generate them (has none): add tokens, or set its weight to 0
             dialect: cassandra-murmur3 | id: a, tokens: "AAAAAAAAAAw" | 6:22: tokens of node "a" must be decimal numbers separated by commas, as in "-9223372036854775808,0" (was "AAAAAAAAAAw"): write them as the other system prints them
-            dialect: cassandra-murmur3 | id: a, tokens: "1,9223372036854775808" | 6:22: tokens of node "a" must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808): take those of the same partitioner
-            dialect: cassandra-random | id: a, tokens: "-1" | 6:22: tokens of node "a" must be from 0 to 170141183460469231731687303715884105727 (was -1): take those of the same partitioner
+            dialect: cassandra-murmur3 | id: a, tokens: "1,9223372036854775808" | 6:22: tokens of node "a" must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808): use tokens from the matching partitioner
+            dialect: cassandra-random | id: a, tokens: "-1" | 6:22: tokens of node "a" must be from 0 to 170141183460469231731687303715884105727 (was -1): use tokens from the matching partitioner
             dialect: cassandra-random | id: a, tokens: "1,2,1" | 6:22: tokens of node "a" must be distinct (1 was given twice): remove one
-            dialect: cassandra-random | id: a, points: [1] | 6:22: node "a" must not have points, as this placement takes tokens (has 1): write them as tokens, or place by a placement of type range, or a custom-ring with points: given
+            dialect: cassandra-random | id: a, points: [1] | 6:22: node "a" must not have points, because this placement uses tokens (has 1): write them as tokens, or use a placement of type range, or a custom-ring with points: given
             dialect: hazelcast | id: a, slots: "271" | 6:21: slots of node "a" must be below the size of the space, 271 (was 271): lower them, or widen the space
             dialect: libmemcached-ketama, pointHash: nope | id: a | 3:55: pointHash must be one of default, md5, crc, fnv1_64, fnv1a_64, fnv1_32, fnv1a_32, jenkins, murmur, murmur3 (was nope): choose one
             dialect: twemproxy-ketama, hash: md5, hashTag: "{" | id: a | 3:61: hash tag must be two characters of printable ASCII, such as {} (was "{")
-            dialect: envoy-maglev, tableSize: 65536 | id: a | 3:48: tableSize must be a prime number up to 5000011 (was 65536): take another
-            dialect: envoy-ring-hash, minimumRingSize: 2000, maximumRingSize: 1500 | id: a | 3:57: the least ring size must be at most the greatest (was 2000, 1500): correct one
-            dialect: guava | id: a, order: 1 | 6:21: order of node "a" must be from 0 to 0, as guava numbers its 1 without gaps (was 1): number the nodes anew; nothing was built
-            dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in a placement by kafka, which gives each number its keys (was 0): remove the node and lower the numbers after it; nothing was built
-            dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the greatest that the other system takes (was 257): scale all weights down; nothing was built
+            dialect: envoy-maglev, tableSize: 65536 | id: a | 3:48: tableSize must be a prime number up to 5000011 (was 65536): choose another
+            dialect: envoy-ring-hash, minimumRingSize: 2000, maximumRingSize: 1500 | id: a | 3:57: the minimum ring size must not exceed the maximum (was 2000, 1500): correct one
+            dialect: guava | id: a, order: 1 | 6:21: order of node "a" must be from 0 to 0, because guava numbers its 1 nodes without gaps (was 1): renumber the nodes; nothing was built
+            dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in a kafka placement, where every numbered node owns keys (was 0): remove the node and renumber the later ones; nothing was built
+            dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the other system's maximum (was 257): scale all weights down; nothing was built
             dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, as its points are made from it (was "a:80"): give it that; nothing was built
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
             """)
-    void isRefusedInOneLine(String placement, String node, String message) {
+    void invalidDialectDocumentGivesOneLineError(String placement, String node, String message) {
         assertThat(refusal("{ " + placement + " }", "{ " + node + " }")).isEqualTo(message);
     }
 
     /** Two nodes at one place in a list: who comes first would be a guess, also where it decides ties only. */
     @ParameterizedTest
     @ValueSource(strings = {"nginx-hash", "libmemcached-modula", "kafka", "twemproxy-ketama", "haproxy-consistent"})
-    void twoNodesAtOnePlaceAreRefused(String dialect) {
+    void rejectsDuplicateOrder(String dialect) {
         String text = "clockwise: 1\nepoch: 1\nplacement: { dialect: " + dialect
                 + " }\nnodes:\n  - { id: \"10.0.0.1:1\", order: 2 }\n  - { id: \"10.0.0.2:1\", order: 0 }\n"
                 + "  - { id: \"10.0.0.3:1\", order: 2 }\n";
         assertThatThrownBy(() -> TopologyDocument.parse(text, "t"))
-                .hasMessage(
-                        "t:3:1: order must be another for each node (nodes \"10.0.0.1:1\" and \"10.0.0.3:1\" both have"
-                                + " 2): number the nodes as the other system lists them; nothing was built");
+                .hasMessage("t:3:1: order must be unique (nodes \"10.0.0.1:1\" and \"10.0.0.3:1\" both have"
+                        + " 2): number the nodes as the other system lists them; nothing was built");
         assertThat(TopologyDocument.parse(text.replaceFirst("order: 2", "order: 1"), "t")
                         .nodes())
                 .hasSize(3);
     }
 
     @Test
-    void aTypeThatIsADialectIsSaidToBeOne() {
+    void dialectNameUsedAsTypeSuggestsDialectField() {
         assertThat(refusal("{ type: nginx-hash }", "{ id: a }"))
-                .endsWith("type of placement must be a type of this program's own (was nginx-hash): write dialect:"
-                        + " nginx-hash");
+                .endsWith(
+                        "type of placement must be a native placement type (was nginx-hash): write dialect: nginx-hash");
     }
 
     /** The second of two nodes is at fault, on its own line and at the field in question. */
@@ -239,7 +238,7 @@ class DialectDocumentTest {
             envoy-ring-hash | id: a, locality: x, localityWeight: 1 | id: b | 7:5: node "b" must have a locality
             nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" must weigh 0
             """)
-    void aNodeIsRefusedOnItsLine(String dialect, String first, String second, String message) {
+    void invalidNodeIsReportedAtItsLine(String dialect, String first, String second, String message) {
         DocumentException refusal = catchThrowableOfType(
                 DocumentException.class,
                 () -> parse(document("{ dialect: " + dialect + " }", "{ " + first + " }", "{ " + second + " }")));
@@ -250,7 +249,7 @@ class DialectDocumentTest {
     /** Whatever a parameter is given, the document is refused in one line, or the rule can be used. */
     @ParameterizedTest
     @MethodSource("parameters")
-    void whateverAParameterIsGivenIsTakenOrRefusedInOneLine(Dialect dialect, Parameter parameter) {
+    void anyParameterValueIsAcceptedOrGivesOneLineError(Dialect dialect, Parameter parameter) {
         for (String value : List.of(
                 "nope",
                 "\"\"",
@@ -297,7 +296,7 @@ class DialectDocumentTest {
     }
 
     @Test
-    void aTopologyThatLostANumberIsNotWritten() {
+    void rejectsWritingTopologyWithNumberingGap() {
         DialectRule guava = Dialects.named("guava").orElseThrow().rule();
         Topology gap = Topology.of(
                 guava,
@@ -306,30 +305,29 @@ class DialectDocumentTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(gap, DocumentFormat.YAML))
                 .withMessageStartingWith(
-                        "order of node \"c\" must be from 0 to 1, as guava numbers its 2 without gaps");
+                        "order of node \"c\" must be from 0 to 1, because guava numbers its 2 nodes without gaps");
     }
 
     @Test
-    void aDialectThatIsNotKnownIsRefusedWithTheNearest() {
+    void unknownDialectSuggestsClosestName() {
         assertThat(refusal("{ dialect: twemproxy-ketma }", "{ id: a }"))
                 .startsWith("3:23: dialect must be the name of a dialect (was ")
                 .endsWith(" (was twemproxy-ketma): write twemproxy-ketama");
     }
 
     @Test
-    void attributesThatARuleDoesNotAskForAreNotWritten() {
+    void rejectsWritingUnusedAttributes() {
         Topology topology = Topology.of(
                 Dialects.named("kafka").orElseThrow().rule(),
                 List.of(Node.of("a").withAttribute("order", "0").withAttribute("uuid", "1")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(topology, DocumentFormat.YAML))
-                .withMessage(
-                        "node \"a\" must not have uuid, which this placement of dialect kafka does not ask for: remove the"
-                                + " attribute; nothing was written");
+                .withMessage("node \"a\" must not have uuid, which a placement of dialect kafka does not use:"
+                        + " remove the attribute; nothing was written");
     }
 
     @Test
-    void rulesThatDialectsAreMadeOfAreNotWrittenAsIfTheyWereLess() {
+    void rejectsWritingInternalRulesOfDialects() {
         PlacementRule ring = Dialects.named("perl-cache-memcached-fast")
                 .orElseThrow()
                 .rule(Map.of("distribution", "ketama"))
@@ -337,12 +335,12 @@ class DialectDocumentTest {
         assertThat(ring).isInstanceOf(RingRule.class);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(ring, List.of()), DocumentFormat.YAML))
-                .withMessage("a topology document of version 1 cannot say all of " + ring
-                        + ": name a dialect, or choose another rule; nothing was written");
+                .withMessage("version 1 of the topology format cannot express " + ring
+                        + ": use a dialect, or choose another rule; nothing was written");
     }
 
     @Test
-    void fieldsOfPoints() {
+    void pointFieldDependsOnDialect() {
         assertThat(TopologyDocument.pointField(
                         Dialects.named("cassandra-random").orElseThrow().rule()))
                 .contains("tokens");

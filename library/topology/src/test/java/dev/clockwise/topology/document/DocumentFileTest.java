@@ -52,7 +52,7 @@ class DocumentFileTest {
 
     @Test
     void refusesADirectory() {
-        requireRefused(directory, "must be a file (was a directory): name a file in it");
+        requireRefused(directory, "must be a file (was a directory): specify a file in it");
     }
 
     @Test
@@ -77,7 +77,7 @@ class DocumentFileTest {
             sparse.setLength(100_000_000);
         }
         requireRefused(
-                file, "a document must be at most 67108864 bytes (was 100000000): divide it, or name another file");
+                file, "a document must be at most 67108864 bytes (was 100000000): split it, or specify another file");
     }
 
     @Test
@@ -86,11 +86,11 @@ class DocumentFileTest {
         assumeThat(file.toFile().setReadable(false) && !Files.isReadable(file))
                 .as("a superuser reads everything")
                 .isTrue();
-        requireRefused(file, "cannot be read: permission denied: check the rights of the file and its directory");
+        requireRefused(file, "cannot be read: permission denied: check the permissions of the file and its directory");
     }
 
     @Test
-    void reasonsAreForPeople() {
+    void ioFailureReasonsAreReadable() {
         assertThat(DocumentFile.reason(new AccessDeniedException("/f"))).startsWith("permission denied");
         assertThat(DocumentFile.reason(new FileSystemException("/f", null, "No space left on device")))
                 .isEqualTo("No space left on device");

@@ -20,7 +20,7 @@ class DocumentFuzzTest {
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
-    void mutatedDocumentsAreTakenOrRefusedInOneLine(DocumentFormat format) {
+    void mutatedDocumentParsesOrGivesOneLineError(DocumentFormat format) {
         Property.check("mutated " + format, 2000, random -> {
             Topology topology = new RandomTopology(random).next();
             byte[] document = TopologyDocument.write(topology, format).getBytes(StandardCharsets.UTF_8);

@@ -24,7 +24,7 @@ class DocumentRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
-    void holdsForRandomTopologies(DocumentFormat format) {
+    void randomTopologiesRoundTrip(DocumentFormat format) {
         Property.check(
                 "topologies survive " + format,
                 2_000,
@@ -33,7 +33,7 @@ class DocumentRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
-    void holdsForPlannedTables(DocumentFormat format) {
+    void plannedSlotTablesRoundTrip(DocumentFormat format) {
         Property.check("planned tables survive " + format, 6, random -> {
             SlotTableRule rule =
                     random.nextBoolean() ? SlotTableRule.REDIS_CLUSTER : SlotTableRule.ofSlots(1 + random.nextInt(500));
@@ -58,7 +58,7 @@ class DocumentRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
-    void holdsForEveryCharacter(DocumentFormat format) {
+    void everyCharacterRoundTrips(DocumentFormat format) {
         IntStream.range(0, 0x200)
                 .forEach(page -> requireSame(
                         Topology.of(

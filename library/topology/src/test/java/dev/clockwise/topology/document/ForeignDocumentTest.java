@@ -43,8 +43,8 @@ class ForeignDocumentTest {
     }
 
     @Test
-    void aliasesCannotGrowWithoutEnd() {
-        assertThatThrownBy(() -> items("&a [*a]", DocumentFormat.YAML)).hasMessageContaining("at most 100 deep");
+    void aliasExpansionIsBounded() {
+        assertThatThrownBy(() -> items("&a [*a]", DocumentFormat.YAML)).hasMessageContaining("at most 100 levels deep");
         StringBuilder doubling = new StringBuilder("- &a0 x\n");
         for (int i = 0; i < 60; i++) {
             doubling.append("- &a" + (i + 1) + " [*a" + i + ", *a" + i + "]\n");

@@ -46,24 +46,24 @@ class MalformedDocumentsTest {
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void isRefusedAtItsPlace(Malformed malformed) {
+    void errorReportsExpectedLocation(Malformed malformed) {
         assertThat(refused(malformed.document)).isEqualTo(malformed.message);
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void isRefusedAtTheSamePlaceWhateverEndsItsLines(Malformed malformed) {
+    void errorLocationIsIndependentOfLineEndings(Malformed malformed) {
         assertThat(refused(malformed.document.replace("\n", "\r\n"))).startsWith(place(malformed));
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void isRefusedAtTheSamePlaceAfterAByteOrderMark(Malformed malformed) {
+    void errorLocationIgnoresByteOrderMark(Malformed malformed) {
         assertThat(refused("\ufeff" + malformed.document)).isEqualTo(malformed.message);
     }
 
     @Test
-    void thereAreManyOfThem() throws IOException {
+    void malformedDocumentCasesAreLoaded() throws IOException {
         assertThat(malformedDocuments().map(Malformed::title))
                 .hasSizeGreaterThan(100)
                 .doesNotHaveDuplicates();
@@ -86,7 +86,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
-    void bytesThatAreNoUtf8AreNamedWithTheirPlace() {
+    void invalidUtf8IsReportedWithLocation() {
         assertThat(refused("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo("topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is not): save it in"
                         + " that encoding");
@@ -101,7 +101,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
-    void controlCharactersAreNamedWithTheirPlace() {
+    void controlCharacterIsReportedWithLocation() {
         assertThat(refused("clockwise: 1\r\nnodes: [ { id: \"a\0b\" } ]"))
                 .isEqualTo("topology.yaml:2:18: a document must be plain text (was U+0000): remove it, or write it as"
                         + " \\u0000 in double quotes");
@@ -114,21 +114,22 @@ class MalformedDocumentsTest {
 
     @Test
     @Tag("long")
-    void sizesHaveCaps() {
+    void rejectsOversizedDocuments() {
         assertThat(refused(new byte[TopologyDocument.MAX_BYTES + 1]))
-                .isEqualTo("topology.yaml: a document must be at most 67108864 bytes (was 67108865): divide it, or name"
-                        + " another file");
+                .isEqualTo("topology.yaml: a document must be at most 67108864 bytes (was 67108865): split it, or"
+                        + " specify another file");
         String tooMany = "clockwise: 1\nnodes: [" + "{id: a},".repeat(2) + "]";
         assertThat(refused(tooMany)).contains("node ids must be distinct");
         assertThat(refused("clockwise: 1\nnodes: [{ id: a, points: [" + "1, ".repeat(ValueReader.MAX_VALUES) + "] }]"))
-                .endsWith("one field may hold at most 1048576 values (here is one more): use fewer");
+                .endsWith("a field may contain at most 1048576 values (exceeded here): use fewer");
     }
 
     @Test
     @Tag("long")
-    void longAndDeepInputsEndInAMessage() {
+    void longOrDeeplyNestedInputGivesAnError() {
         int length = 1 << 20;
-        assertThat(refused("[".repeat(length))).endsWith("must nest at most 3 deep (this one is deeper): flatten it");
+        assertThat(refused("[".repeat(length)))
+                .endsWith("may be nested at most 3 levels deep (exceeded here): flatten it");
         assertThat(refused("{\"clockwise\":".repeat(length))).contains("deeper");
         assertThat(refused("- ".repeat(length))).contains("deeper");
         assertThat(refused("a: ".repeat(length))).contains("unknown field \"a\"");
@@ -154,7 +155,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
-    void theNameIsTakenAsItIs() {
+    void exceptionPreservesDocumentName() {
         DocumentException refusal =
                 catchThrowableOfType(DocumentException.class, () -> TopologyDocument.parse("", "a\nb.yaml"));
         assertThat(refusal).hasMessageStartingWith("a\\x0ab.yaml:1:1: ");

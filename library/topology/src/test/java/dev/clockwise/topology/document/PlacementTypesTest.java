@@ -95,7 +95,7 @@ class PlacementTypesTest {
     }
 
     @Test
-    void aCustomRingThatIsTheNativeOneIsIt() {
+    void customRingWithNativeOptionsEqualsNativeRing() {
         RingRule rule = parseRing("{ type: custom-ring, hash: xxh3_64, label: \"{id}{i:le32}\", points: 40 }");
         assertThat(rule).isEqualTo(RingRule.ofPoints(40));
         assertThat(TopologyDocument.write(Topology.of(rule, List.of()), DocumentFormat.YAML))
@@ -152,7 +152,7 @@ class PlacementTypesTest {
     }
 
     @Test
-    void aCustomRingThatIsATokenRingIsIt() {
+    void customRingWithTokenOptionsEqualsTokenRing() {
         Topology topology = parse("clockwise: 1\nplacement: { type: custom-ring, hash: xxh3_64, points: given }\n"
                 + "nodes: [ { id: a, points: [12] } ]");
         assertThat(topology.rule()).isEqualTo(RingRule.TOKENS);
@@ -240,7 +240,7 @@ class PlacementTypesTest {
     }
 
     @Test
-    void aRangeNamesTheStartsOfSlices() {
+    void rangePlacementListsRangeStarts() {
         String document = """
                 clockwise: 1
                 epoch: 1
@@ -263,7 +263,7 @@ class PlacementTypesTest {
     }
 
     @Test
-    void moduloHasAHashOfItsOwn() {
+    void moduloAcceptsCustomHash() {
         ModuloRule rule = new ModuloRule(PositionHash.of(HashFunction.CRC32, new Space(BigInteger.valueOf(1000))));
         assertThat(parse("clockwise: 1\nplacement: { type: modulo, hash: crc32, space: 1000 }\nnodes: []")
                         .rule())

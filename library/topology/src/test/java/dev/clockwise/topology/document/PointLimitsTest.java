@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 @Tag("cpu-bound")
 class PointLimitsTest {
 
-    private static final String OF_ONE = " of node \"0\" must be at most 1000000 in number (was 1000001): name fewer";
-    private static final String TOGETHER = "the nodes of a topology name at most 4000000 points together ";
+    private static final String OF_ONE = " of node \"0\" must have at most 1000000 entries (was 1000001): list fewer";
+    private static final String TOGETHER = "a topology may list at most 4000000 points in total ";
 
     private static List<Position> points(int count) {
         return IntStream.range(0, count).mapToObj(Position::of).toList();
@@ -50,7 +50,7 @@ class PointLimitsTest {
     }
 
     @Test
-    void ofOneNode() {
+    void enforcesPointLimitPerNode() {
         List<Position> points = points(PointField.MAX_POINTS + 1);
         requireUnwritable(1, points, "points" + OF_ONE);
         requireUnreadable(1, TokenField.TOKENS, points, "tokens" + OF_ONE);
@@ -59,9 +59,9 @@ class PointLimitsTest {
 
     @Test
     @Tag("exhaustive")
-    void ofAllNodesTogether() {
+    void enforcesTotalPointLimit() {
         List<Position> points = points(800_001);
-        requireUnwritable(5, points, TOGETHER + "(was 4000005): name fewer");
-        requireUnreadable(5, TokenField.TOKENS, points, TOGETHER + "(here are more): name fewer");
+        requireUnwritable(5, points, TOGETHER + "(was 4000005): list fewer");
+        requireUnreadable(5, TokenField.TOKENS, points, TOGETHER + "(exceeded here): list fewer");
     }
 }

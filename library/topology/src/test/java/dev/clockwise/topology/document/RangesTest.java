@@ -45,14 +45,14 @@ class RangesTest {
                 "1-2            | 1-2",
                 "4294967294,4294967295 | 4294967294-4294967295"
             })
-    void oneSetHasOneSpelling(String text, String canonical) {
+    void equalSetsHaveSameCanonicalText(String text, String canonical) {
         Ranges ranges = parse(text);
         assertThat(ranges).hasToString(canonical).isEqualTo(parse(canonical));
         assertThat(Ranges.of(ranges.numbers())).isEqualTo(ranges);
     }
 
     @Test
-    void rangesHoldBothEnds() {
+    void rangesAreInclusive() {
         assertThat(parse("7,0-2").numbers()).containsExactly(0L, 1L, 2L, 7L);
     }
 
@@ -62,11 +62,11 @@ class RangesTest {
                 ",", "1,", ",1", "1,,2", "-", "1-", "-1", "1--2", "1-2-3", " 1", "1 ", "1, 2", "1 - 2", "01", "0-01",
                 "+1", "1.0", "0x1", "1..2", "a", "\u0661", "\uff11", "1\n"
             })
-    void refusesWhatIsNoRange(String text) {
+    void rejectsMalformedRange(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse(text))
                 .withMessageStartingWith("slots must be integers and ranges as in 0-5460,7 (was \"")
-                .withMessageEndingWith("\"): separate them by commas, without blanks, signs or leading zeros")
+                .withMessageEndingWith("\"): separate them by commas, without whitespace, signs or leading zeros")
                 .withMessageMatching("\\P{Cntrl}*");
     }
 
@@ -97,7 +97,7 @@ class RangesTest {
     void refusesRangesThatDescend() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("9-3"))
-                .withMessage("slots must ascend in each range (was 9-3): write 3-9");
+                .withMessage("slots must use ascending ranges (was 9-3): write 3-9");
     }
 
     @ParameterizedTest
@@ -112,10 +112,10 @@ class RangesTest {
     }
 
     @Test
-    void refusesTooManyBeforeItCountsThemOut() {
+    void rejectsTooManyValuesWithoutExpandingRanges() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("7,8-4294967295"))
-                .withMessage("slots must be at most 1000 in number (was 4294967289 up to 8-4294967295): name fewer");
+                .withMessage("slots must have at most 1000 entries (was 4294967289 up to 8-4294967295): list fewer");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("0-4294967295,".repeat(1 << 20)))
                 .withMessageContaining("(was 4294967296 up to 0-4294967295)");
@@ -126,7 +126,7 @@ class RangesTest {
     }
 
     @Test
-    void longTextsEndInAShortMessage() {
+    void longInputGivesShortError() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("9".repeat(1 << 20)))
                 .withMessage("slots must be at most 4294967295 (was " + "9".repeat(60) + "…): lower it");
@@ -136,10 +136,10 @@ class RangesTest {
     }
 
     @Test
-    void anySetSurvives() {
+    void anySetRoundTrips() {
         Property.check("ranges", 2_000, random -> {
             TreeSet<Long> numbers = new TreeSet<>();
-            long bound = 1 + random.nextLong(random.nextBoolean() ? 200 : Ranges.GREATEST + 1);
+            long bound = 1 + random.nextLong(random.nextBoolean() ? 200 : Ranges.MAX_VALUE + 1);
             for (int i = random.nextInt(200); i > 0; i--) {
                 numbers.add(random.nextLong(bound));
             }
@@ -162,7 +162,7 @@ class RangesTest {
     }
 
     @Test
-    void aFieldOfRangesNamesPoints() {
+    void rangeFieldParsesToPoints() {
         RangeField field = new RangeField("slots", "a placement with slots");
         Place place = new Place("t.yaml", 1, 2);
         List<Position> points = LongStream.of(0, 1, 2, 7).mapToObj(Position::of).toList();
@@ -171,8 +171,8 @@ class RangesTest {
         field.write(points, fields);
         assertThat(fields.lines()).containsExactly("slots: \"0-2,7\"");
         assertThatThrownBy(() -> field.read("slots", new Scalar("0-1048576", true, place)))
-                .hasMessage("t.yaml:1:2: slots must be at most 1048576 in number (was 1048577 up to 0-1048576): name"
-                        + " fewer");
+                .hasMessage(
+                        "t.yaml:1:2: slots must have at most 1048576 entries (was 1048577 up to 0-1048576): list fewer");
         assertThatThrownBy(() -> field.read("slots", new Scalar("1_0", false, place)))
                 .hasMessageContaining("can be read as a number");
     }

@@ -36,7 +36,7 @@ class ReplicationFormatTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachStateReadsAsItWasWritten(DocumentFormat format) {
+    void everyMemberStateRoundTrips(DocumentFormat format) {
         List<Revision> all = new ArrayList<>(List.of(CALM));
         for (Member.State state : EnumSet.complementOf(EnumSet.of(Member.State.IN_SYNC))) {
             for (Member.Missing missing : EnumSet.complementOf(EnumSet.of(Member.Missing.NOTHING))) {
@@ -56,7 +56,7 @@ class ReplicationFormatTest {
     }
 
     @Test
-    void theExampleOfTheFormatFitsAndIsWrittenAsItStands() throws IOException {
+    void documentedExampleIsValidAndRoundTrips() throws IOException {
         String page = Files.readString(Path.of("..", "..", "docs", "formats", "topology-v1.md"));
         String example = page.substring(page.indexOf("## Replication")).split("```(yaml\n)?", -1)[1];
 
@@ -86,7 +86,7 @@ class ReplicationFormatTest {
             delimiter = '|',
             value = {
                 "in-sync | insync | state must be",
-                "in-sync | joining | does not fit missing",
+                "in-sync | joining | is inconsistent with missing",
                 "12345678 | ABC | incarnation must be 1 to 64",
                 "(since\"?:) 4 | $1 -1 | since must be an integer",
                 "(replicas\"?:) 2 | $1 0 | replicas must be an integer from 1 to 64",
@@ -94,7 +94,7 @@ class ReplicationFormatTest {
                 "members | next | members",
                 ", \"?since\"?: 4 | '' | since"
             })
-    void badInputGetsOneLineWithItsPlace(String pattern, String replacement, String message) {
+    void invalidSectionGivesOneLineErrorWithLocation(String pattern, String replacement, String message) {
         for (DocumentFormat format : DocumentFormat.values()) {
             String good = TopologyDocument.write(CALM, format);
             int start = good.indexOf("replication");

@@ -57,7 +57,7 @@ class RevisionTest {
             next: { version: 3 } | version
             version: -1 | version must be
             """)
-    void whatDoesNotFitIsRefusedWithItsLine(String lines, String message) {
+    void inconsistentFieldsAreReportedWithLine(String lines, String message) {
         assertThatThrownBy(() -> TopologyDocument.parse("clockwise: 1\nnodes: []\n" + lines.replace(';', '\n'), "t"))
                 .hasMessageStartingWith("t:3:")
                 .hasMessageContaining(message);

@@ -10,7 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.testkit.SavedForm;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.file.CutFiles;
+import dev.clockwise.topology.file.TruncationDetector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ class SavedDocumentsTest {
     }
 
     @Test
-    void idsKeepTheirBlanks() {
+    void whitespaceInIdsIsPreserved() {
         String nodes = "nodes:\n  - id: a\u00a0b\n  - id: c\td\n  - id: \"\u00a0e\t\"\n";
         assertThat(ids("clockwise: 1\n" + nodes)).containsExactly("a\u00a0b", "c\td", "\u00a0e\t");
         assertThat(ids("clockwise:\u00a01\t\n" + nodes)).containsExactly("a\u00a0b", "c\td", "\u00a0e\t");
@@ -103,13 +103,13 @@ class SavedDocumentsTest {
     }
 
     @Test
-    void aFaultBehindNoBreakSpacesIsToldAsInTheCleanFile() {
+    void noBreakSpacesDoNotChangeErrorMessage() {
         assertThatThrownBy(() -> ids(YAML.replace("weight", "wieght").replace(' ', '\u00a0')))
                 .hasMessageStartingWith("t:6:17: unknown field \"wieght\"");
     }
 
     @Test
-    void aStrayByteIsHarmlessOnlyInAComment() throws IOException {
+    void invalidUtf8IsAllowedOnlyInComments() throws IOException {
         String bytes = new String(YAML.getBytes(UTF_8), ISO_8859_1);
         assertBothReadersTake(
                 bytes.replace("two", "tw\u00f6").replace("first", "\u00e9").getBytes(ISO_8859_1));
@@ -121,20 +121,20 @@ class SavedDocumentsTest {
     }
 
     @Test
-    void jsonHasNoComments() {
+    void rejectsCommentsInJson() {
         for (String document :
                 List.of("// ours\n" + JSON, "/* ours */" + JSON, JSON + "// end\n", JSON.replace("[\n", "[ # all\n"))) {
-            assertThatThrownBy(() -> ids(document)).hasMessageContaining("JSON has no comments");
+            assertThatThrownBy(() -> ids(document)).hasMessageContaining("JSON does not support comments");
             assertThatThrownBy(() -> SettingsDocument.parse(document, "s", "settings"))
-                    .hasMessageContaining("JSON has no comments");
+                    .hasMessageContaining("JSON does not support comments");
         }
     }
 
     @Test
-    void aDamagedArchiveIsNamed() {
+    void reportsCorruptGzip() {
         assertThatThrownBy(() -> parse(Arrays.copyOf(SavedForm.GZIP.of(YAML), 30)))
                 .isInstanceOf(DocumentException.class)
-                .hasMessageContaining("gzip data is damaged");
+                .hasMessageContaining("gzip data is corrupt");
     }
 
     @ParameterizedTest
@@ -156,7 +156,7 @@ class SavedDocumentsTest {
 
     @ParameterizedTest
     @EnumSource(value = SavedForm.class, names = "NO_LAST_LINE_END", mode = EnumSource.Mode.EXCLUDE)
-    void aWholeFileWithFewerNodesDoesNotSeemCutOff(SavedForm form) {
-        assertThat(CutFiles.parse(form.of(YAML), "t", 3).topology()).isEqualTo(MEANT);
+    void completeFileWithFewerNodesIsNotTreatedAsTruncated(SavedForm form) {
+        assertThat(TruncationDetector.parse(form.of(YAML), "t", 3).topology()).isEqualTo(MEANT);
     }
 }

@@ -17,7 +17,7 @@ class ShownAddressTest {
                 "nodes: [ { id: a, weight: \"redis://:s3\\ncret@host:9\" } ]",
                 "epoch: rediss://u:s3cret@host:9"
             })
-    void withoutThePassword(String field) {
+    void errorMessageOmitsPasswordFromAddress(String field) {
         assertThatThrownBy(() -> TopologyDocument.parse("clockwise: 1\n" + field + "\n", "t.yaml"))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("//…@host:9")

@@ -51,7 +51,7 @@ class StoredDocumentsTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void opensWithItsOwners(Stored stored) {
+    void storedDocumentKeepsItsOwners(Stored stored) {
         Topology topology = TopologyDocument.parse(stored.document(), stored.name());
         Placement placement = Placement.of(topology);
         String owners = IntStream.range(0, 40)

@@ -50,7 +50,7 @@ class TokenFieldTest {
     }
 
     @Test
-    void anyPointsSurvive() {
+    void anyPointsRoundTrip() {
         Property.check("tokens", 1_000, random -> {
             List<Position> points = points(random);
             String text = written(points);
@@ -62,7 +62,7 @@ class TokenFieldTest {
 
     /** Whatever is changed in a text of base64, it is refused, or is what its writer would have written. */
     @Test
-    void changedTextsAreRefusedOrMeanOneThing() {
+    void mutatedTextIsRejectedOrUnambiguous() {
         Property.check("changed tokens", 5_000, random -> {
             StringBuilder text = new StringBuilder(written(points(random)));
             for (int i = 1 + random.nextInt(3); i > 0; i--) {
@@ -89,7 +89,7 @@ class TokenFieldTest {
     }
 
     @Test
-    void theOrderOfReadingDecidesNothing() {
+    void tokenOrderIsIrrelevant() {
         List<Position> points = List.of(Position.of(7), Position.of(1L << 63));
         assertThat(written(points)).isEqualTo("AAAAAAAAAAeAAAAAAAAAAA");
         assertThat(read("gAAAAAAAAAAAAAAAAAAABw")).containsExactlyInAnyOrderElementsOf(points);

@@ -67,7 +67,7 @@ class TopologyDocumentTest {
     }
 
     @Test
-    void bothFormatsHoldTheSame() {
+    void yamlAndJsonParseToSameTopology() {
         assertThat(parse(YAML)).isEqualTo(TOPOLOGY);
         assertThat(parse(JSON)).isEqualTo(TOPOLOGY);
         assertThat(TopologyDocument.parse(JSON.getBytes(StandardCharsets.UTF_8), "topology.json"))
@@ -75,7 +75,7 @@ class TopologyDocumentTest {
     }
 
     @Test
-    void isWrittenForPeople() {
+    void writesReadableLayout() {
         assertThat(TopologyDocument.write(TOPOLOGY, DocumentFormat.YAML)).isEqualTo(YAML);
         assertThat(TopologyDocument.write(TOPOLOGY, DocumentFormat.JSON)).isEqualTo(JSON);
     }
@@ -88,13 +88,13 @@ class TopologyDocumentTest {
     }
 
     @Test
-    void whatIsLeftOutHasItsDefault() {
+    void omittedFieldsUseDefaults() {
         assertThat(parse("clockwise: 1\nnodes: [ { id: a } ]")).isEqualTo(Topology.of(Node.of("a")));
         assertThat(parse("{\"nodes\": [], \"clockwise\": 1}")).isEqualTo(Topology.of());
     }
 
     @Test
-    void anyStyleAndOrderOfFieldsWillDo() {
+    void acceptsAnyStyleAndFieldOrder() {
         String spread = """
                 # A comment.
                 ---
@@ -150,7 +150,7 @@ class TopologyDocumentTest {
                 "123abc",
                 "12:30pm"
             })
-    void whatCanOnlyBeTextNeedsNoQuotes(String id) {
+    void unambiguousStringsNeedNoQuotes(String id) {
         assertThat(parseNode("id: " + id).node(id)).isPresent();
     }
 
@@ -162,7 +162,7 @@ class TopologyDocumentTest {
                 "-.inf", ".NaN", "yes", "No", "ON", "off", "y", "N", "true", "False", "null", "Null", "~", "2026-01-01",
                 "2026-1-1 10:00:00", "="
             })
-    void whatCouldBeSomethingElseNeedsQuotes(String id) {
+    void ambiguousStringsRequireQuotes(String id) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parseNode("{ id: " + id + " }"))
                 .withMessageContaining(":3:11: id must be text (was " + id);
@@ -171,7 +171,7 @@ class TopologyDocumentTest {
     }
 
     @Test
-    void numbersInJsonAreTextInTheirUsualSpelling() {
+    void canonicalJsonIntegersAreAcceptedAsText() {
         Topology topology = parse("{\"clockwise\":1,\"nodes\":[{\"id\":7,\"zone\":12}]}");
         assertThat(topology).isEqualTo(Topology.of(Node.of("7").withZone("12")));
     }
@@ -208,14 +208,14 @@ class TopologyDocumentTest {
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
-    void whatCannotBeReadBackIsNotWritten(DocumentFormat format) {
+    void rejectsWritingTopologyThatCannotBeReadBack(DocumentFormat format) {
         Topology misplaced = Topology.of(Node.of("a").withPoints(List.of(Position.of(1))));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(misplaced, format))
                 .withMessageContaining("node \"a\" must not have points");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(new UnknownRule(), List.of()), format))
-                .withMessageContaining("no placement of type unknown");
+                .withMessageContaining("does not support placement type unknown");
         Topology beyond = Topology.of(
                 RingRule.TOKENS, List.of(Node.of("a").withWeight(0).withPoints(List.of(new Position(1, 0)))));
         assertThatIllegalArgumentException()
@@ -226,7 +226,7 @@ class TopologyDocumentTest {
 
     /** Case 4: a weight of zero. */
     @Test
-    void drainedNodesStayKnown() {
+    void drainedNodesArePreserved() {
         Topology drained = parse("clockwise: 1\nnodes: [ { id: A }, { id: B }, { id: C, weight: 0 } ]");
         Topology without = parse("clockwise: 1\nnodes: [ { id: A }, { id: B } ]");
         assertThat(drained.node("C")).isPresent();
@@ -239,7 +239,7 @@ class TopologyDocumentTest {
 
     /** Case 5: the order of a list. */
     @Test
-    void orderDecidesNothing() {
+    void nodeOrderIsIrrelevant() {
         List<Integer> order = new ArrayList<>(IntStream.range(0, 10).boxed().toList());
         Topology first = parse(document(order));
         Random random = new Random(5);

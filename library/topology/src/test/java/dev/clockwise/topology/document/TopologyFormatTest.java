@@ -34,7 +34,7 @@ class TopologyFormatTest {
     }
 
     @Test
-    void itsDocumentsAreTakenAndWrittenAsShown() throws IOException {
+    void documentedExamplesRoundTrip() throws IOException {
         List<String> yaml = blocks("yaml");
         assertThat(yaml).hasSize(12);
         for (String document : yaml) {
@@ -60,7 +60,7 @@ class TopologyFormatTest {
     }
 
     @Test
-    void itsMessagesAreGiven() throws IOException {
+    void documentedErrorMessagesMatch() throws IOException {
         List<String> messages = blocks("text").get(0).lines().toList();
         List<String> nodes = List.of("{ id: a, weight: -1 }", "{ id: a, wieght: 2 }", "{ id: 007 }");
         for (int i = 0; i < nodes.size(); i++) {
@@ -74,7 +74,7 @@ class TopologyFormatTest {
     }
 
     @Test
-    void itNamesEveryFieldAndOption() throws IOException {
+    void specificationMentionsEveryFieldAndOption() throws IOException {
         String format = Files.readString(FORMAT);
         List<String> names = new ArrayList<>(TopologyReader.FIELDS);
         names.addAll(NodeReader.FIELDS);

@@ -46,7 +46,7 @@ class FileContentionTest {
     }
 
     @Test
-    void processesLoseNoChangeOfEachOther() throws Exception {
+    void concurrentProcessesLoseNoUpdates() throws Exception {
         List<Process> processes = new ArrayList<>();
         for (String prefix : List.of("x", "y", "z")) {
             processes.add(Contender.start(file, prefix, 15));
@@ -85,7 +85,7 @@ class FileContentionTest {
     }
 
     @Test
-    void sourcesAndThreadsOfOneProcessLoseNoChangeAndReadersSeeWholeFiles() {
+    void concurrentThreadsLoseNoUpdatesAndReadersSeeCompleteFiles() {
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readWhile(done));
         try (StoreSource first = TopologySource.open(file);

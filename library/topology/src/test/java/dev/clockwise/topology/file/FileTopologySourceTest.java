@@ -90,7 +90,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aFileIsTakenWhenTwoLooksFoundItTheSame() throws IOException {
+    void changeIsAdoptedAfterTwoIdenticalPolls() throws IOException {
         replace(document(8));
         look();
         assertThat(source.current()).isEqualTo(at(7));
@@ -99,7 +99,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aFileThatIsStillBeingWrittenIsNotTaken() throws IOException {
+    void fileIsNotAdoptedWhileBeingWritten() throws IOException {
         String whole = document(8);
         Files.writeString(file, whole.substring(0, whole.indexOf("  - { id: b")));
         look();
@@ -129,32 +129,32 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aFileThatAFullDiskCutAtTheEndOfALineIsRefusedByAll() throws IOException {
+    void rejectsFileTruncatedAtBlockBoundary() throws IOException {
         String whole = " ".repeat(4095 - document(8).indexOf("  - { id: b")) + "\n" + document(8);
         Files.writeString(file, whole.substring(0, 4096));
         lookOften();
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(listener.problems()).singleElement().asString().contains("seems cut off", "4096 bytes");
+        assertThat(listener.problems()).singleElement().asString().contains("appears truncated", "4096 bytes");
         assertThat(propose(9)).isCompletedExceptionally();
-        assertThatThrownBy(() -> TopologySource.open(file)).hasMessageContaining("seems cut off");
+        assertThatThrownBy(() -> TopologySource.open(file)).hasMessageContaining("appears truncated");
         Files.writeString(file, whole);
         lookOften();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
-    void fewerNodesAreTakenOnlyWithAWholeLastLine() throws IOException {
+    void fewerNodesRequireFinalNewline() throws IOException {
         String cut = "clockwise: 1\nepoch: 8\nnodes:\n  - id: a\n    address: host:63";
         Files.writeString(file, cut);
         lookOften();
-        assertThat(listener.problems()).singleElement().asString().contains("seems cut off");
+        assertThat(listener.problems()).singleElement().asString().contains("appears truncated");
         Files.writeString(file, cut + "79\n");
         lookOften();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
-    void aProposalNeverSeemsCutOff() {
+    void publishedFileNeverAppearsTruncated() {
         Revision next = at(8);
         for (int i = 0; TopologyDocument.write(next, DocumentFormat.YAML).length() % 1024 != 0; i++) {
             Node[] nodes = new Node[1 + i / 50];
@@ -171,7 +171,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aFileThatCouldNotBeReadIsTakenAsSoonAsItCan() throws IOException {
+    void unreadableFileIsAdoptedOnceReadable() throws IOException {
         replace(document(8));
         Files.setPosixFilePermissions(file, Set.of());
         assumeFalse(Files.isReadable(file), "root reads every file");
@@ -205,7 +205,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void afterTheLastEpochNoHigherOneIsAdvised() throws IOException {
+    void errorAtMaximumEpochDoesNotSuggestHigherOne() throws IOException {
         replace(document(Long.MAX_VALUE));
         lookOften();
         replace(document(8));
@@ -232,7 +232,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aMissingFileIsReportedOnceAndTakenAgainWhenItIsBack() throws IOException {
+    void missingFileIsReportedOnceAndAdoptedWhenRestored() throws IOException {
         Files.delete(file);
         for (int i = 0; i < 5; i++) {
             look();
@@ -265,9 +265,11 @@ class FileTopologySourceTest {
         }
         assertThat(listener.problems())
                 .hasSize(1)
-                .allSatisfy(problem -> assertThat(problem)
-                        .hasMessage(file + ": must be a file to be watched (was a pipe or a device): put a file in its"
-                                + " place"));
+                .allSatisfy(
+                        problem -> assertThat(problem)
+                                .hasMessage(
+                                        file
+                                                + ": must be a regular file to be watched (was a pipe or a device): replace it with a file"));
         Files.delete(file);
         replace(document(8));
         look();
@@ -289,7 +291,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void theFileIsLookedAtEveryInterval() throws IOException {
+    void pollsOncePerInterval() throws IOException {
         replace(document(8));
         scheduler.advance(Duration.ofMillis(999));
         assertThat(source.current()).isEqualTo(at(7));
@@ -305,14 +307,14 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void intervalsHaveALimit() {
+    void rejectsTooShortPollInterval() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FileStore(file, Duration.ofMillis(9), scheduler))
                 .withMessage("interval must be 10 ms or more (was PT0.009S)");
     }
 
     @Test
-    void onlyLockAndHistoryAreLeftBeside() throws IOException {
+    void writeLeavesOnlyLockAndHistoryFiles() throws IOException {
         assertThat(propose(8)).isCompletedWithValue(at(8));
         assertThat(Files.readString(file)).isEqualTo(document(8));
         assertThat(names()).containsExactly(".topology.yaml.history", ".topology.yaml.lock", "topology.yaml");
@@ -339,7 +341,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void permissionsStay() throws IOException {
+    void writePreservesPermissions() throws IOException {
         for (String permissions : List.of("rw-rw-r--", "rw-r-----")) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
             propose(source.current().version() + 1);
@@ -349,7 +351,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aSymbolicLinkStaysOneAndItsTargetIsReplaced() throws IOException {
+    void writePreservesSymbolicLinkAndReplacesTarget() throws IOException {
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Path target = Files.writeString(elsewhere.resolve("real.yaml"), document(7));
         Path link = Files.createSymbolicLink(directory.resolve("link.yaml"), target);
@@ -394,7 +396,7 @@ class FileTopologySourceTest {
 
     @Test
     void aProposalWaitsForTheLock() throws Exception {
-        LockFile held = LockFile.tryTake(file.toRealPath());
+        LockFile held = LockFile.tryAcquire(file.toRealPath());
         assertThat(held).isNotNull();
         try (StoreSource patient = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
                 .scheduler(scheduler)
@@ -414,7 +416,7 @@ class FileTopologySourceTest {
 
     @Test
     void aProposalGivesUpOnALockThatIsNeverFree() throws IOException {
-        try (LockFile held = LockFile.tryTake(file.toRealPath())) {
+        try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
             assertThat(held).isNotNull();
             CompletionStage<Revision> stage = propose(8);
             scheduler.advance(Duration.ofSeconds(11));
@@ -427,7 +429,7 @@ class FileTopologySourceTest {
 
     @Test
     void aProposalThatWaitsFailsWhenTheSourceIsClosed() throws IOException {
-        try (LockFile held = LockFile.tryTake(file.toRealPath())) {
+        try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
             assertThat(held).isNotNull();
             CompletionStage<Revision> waiting = source.read();
             CompletionStage<Revision> notBegun = source.propose(7, at(8), "test");
@@ -435,7 +437,7 @@ class FileTopologySourceTest {
             for (CompletionStage<Revision> stage : List.of(waiting, notBegun)) {
                 assertThatThrownBy(() -> stage.toCompletableFuture().join())
                         .hasCauseInstanceOf(IllegalStateException.class)
-                        .hasMessageContaining("is closed as a source");
+                        .hasMessageContaining("is closed: open it again");
             }
         }
         scheduler.advance(Duration.ofSeconds(11));
@@ -455,10 +457,10 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void onlyADocumentCanBeOpened() {
+    void openFailsWithoutValidDocument() {
         assertThatThrownBy(() -> TopologySource.open(directory))
                 .isInstanceOf(DocumentException.class)
-                .hasMessage(directory + ": must be a file (was a directory): name a file in it");
+                .hasMessage(directory + ": must be a file (was a directory): specify a file in it");
         assertThatThrownBy(() -> TopologySource.open(directory.resolve("none.yaml")))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageEndingWith("none.yaml: cannot be read: no such file: check the path");

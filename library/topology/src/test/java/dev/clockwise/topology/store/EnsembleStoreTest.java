@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.testkit.Ensemble;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -63,15 +63,15 @@ class EnsembleStoreTest {
     }
 
     @Test
-    void aWriteWhoseAnswerWasLostSucceedsOnceThoughAnotherFollowed() throws Exception {
+    void writeWithLostResponseSucceedsOnceDespiteLaterWrite() throws Exception {
         // ZooKeeper answers three reads before the write, in 249 bytes.
-        proxy.become(Fault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
+        proxy.setFault(NetworkFault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
         CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
         await().atMost(PATIENCE).until(() -> direct.versions().contains(2L));
         assertThat(write(direct, direct.read().orElseThrow(), 3, "later")).isTrue();
         assertThat(ours).isNotDone();
-        proxy.become(Fault.REFUSING);
-        proxy.become(Fault.NONE);
+        proxy.setFault(NetworkFault.REFUSING);
+        proxy.setFault(NetworkFault.NONE);
 
         assertThat(ours.get()).isTrue();
         assertThat(direct.read().orElseThrow().bytes()).asString(UTF_8).isEqualTo("later");
@@ -80,17 +80,17 @@ class EnsembleStoreTest {
     @Test
     void aLostWriteThatWasOvertakenIsAConflict() throws Exception {
         write(direct, first, 2, "theirs");
-        proxy.become(Fault.resetAfter(1));
+        proxy.setFault(NetworkFault.resetAfter(1));
         int before = proxy.accepted();
         CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
         await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
-        proxy.become(Fault.NONE);
+        proxy.setFault(NetworkFault.NONE);
 
         assertThat(ours.get()).isFalse();
     }
 
     @Test
-    void aSilentWatchIsReplaced() throws Exception {
+    void unresponsiveWatchIsReplaced() throws Exception {
         AtomicInteger events = new AtomicInteger();
         Store.Watcher watcher = new Store.Watcher() {
             @Override
@@ -114,29 +114,29 @@ class EnsembleStoreTest {
             return true;
         };
         await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
-        proxy.become(Fault.MUTE);
+        proxy.setFault(NetworkFault.MUTE);
         for (int i = 0; i < 10; i++) {
             write(direct, direct.read().orElseThrow(), 2, "unheard");
         }
-        proxy.become(Fault.NONE); // A connection that lost bytes stays mute.
+        proxy.setFault(NetworkFault.NONE); // A connection that lost bytes stays mute.
 
         await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
     }
 
     @Test
-    void aChangeThatIsTooLargeIsRefusedByName() {
+    void oversizedChangeGivesSpecificError() {
         assertThatThrownBy(() -> write(direct, first, 2, "x".repeat(800_000))).hasMessageContaining("too large");
         assertThat(direct.versions()).containsExactly(1L);
     }
 
     @Test
-    void anOutcomeThatStaysUnknownIsCalledSo() throws IOException {
-        proxy.become(Fault.resetAfter(1));
+    void unconfirmedWriteReportsUnknownOutcome() throws IOException {
+        proxy.setFault(NetworkFault.resetAfter(1));
         int before = proxy.accepted();
         CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
         await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
         proxied.close();
 
-        assertThatThrownBy(ours::get).hasMessageContaining("may or may not hold");
+        assertThatThrownBy(ours::get).hasMessageContaining("may or may not have been applied");
     }
 }

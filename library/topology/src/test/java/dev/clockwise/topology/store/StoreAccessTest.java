@@ -52,12 +52,12 @@ class StoreAccessTest {
                 "etcd://u:s3cret@h/a?ca=pom.xml",
                 "zk://u:s3cret@h/a?identity=pom.xml"
             })
-    void aBadNameIsRefusedWithoutItsSecret(String name) {
+    void invalidAddressErrorOmitsSecret(String name) {
         assertThatThrownBy(() -> open(name)).isInstanceOf(StoreException.class).hasMessageNotContaining("s3cret");
     }
 
     @Test
-    void aNameIsReadInAllItsParts(@TempDir Path folder) throws IOException {
+    void parsesAllAddressParts(@TempDir Path folder) throws IOException {
         StoreAddress address = StoreAddress.parse("zk://ann:a+b%25/?@c@h,[::1]:7/a/b?tls=true", 2181);
         assertThat(address).hasToString("zk://h,[::1]:7/a/b");
         assertThat(address.members()).containsExactly("h:2181", "[::1]:7");
@@ -69,7 +69,7 @@ class StoreAccessTest {
     }
 
     @Test
-    void aNameIsReadAsPeopleTypeIt() {
+    void acceptsCommonAddressVariants() {
         try (Store zooKeeper = open("ZK://127.0.0.1:1/a");
                 Store etcd = open("Etcd://127.0.0.1:1/a")) {
             assertThat(List.of(zooKeeper.name(), etcd.name()))
@@ -89,7 +89,7 @@ class StoreAccessTest {
     }
 
     @Test
-    void usersOfZooKeeper() throws Exception {
+    void authenticatesToZooKeeper() throws Exception {
         try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
                 CuratorFramework admin = CuratorFrameworkFactory.newClient(
                         "127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100))) {
@@ -97,7 +97,7 @@ class StoreAccessTest {
             admin.create()
                     .withACL(Arrays.asList(right("router", ZooDefs.Perms.READ), right("operator", ZooDefs.Perms.ALL)))
                     .forPath("/clockwise");
-            onlyTheOperatorWrites(ensemble, "ZooKeeper denies access");
+            onlyTheOperatorWrites(ensemble, "ZooKeeper denied access");
         }
     }
 
@@ -107,7 +107,7 @@ class StoreAccessTest {
 
     @Test
     @Tag("long")
-    void usersOfEtcd() throws Exception {
+    void authenticatesToEtcd() throws Exception {
         try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
                 Store router = as("router:s3cret@", ensemble)) {
             for (String user : List.of("root", "router", "operator")) {
@@ -124,7 +124,7 @@ class StoreAccessTest {
             assertThat(router.read()).as("before etcd wants a login").isEmpty();
             ensemble.call("auth/enable", "{}");
             assertThat(router.read()).isEmpty();
-            onlyTheOperatorWrites(ensemble, "etcd refuses");
+            onlyTheOperatorWrites(ensemble, "etcd rejected the request");
             ensemble.kill(0);
             ensemble.restart(0);
             assertThat(router.read()).as("after etcd forgot its tokens").isPresent();
@@ -161,7 +161,7 @@ class StoreAccessTest {
 
     @Test
     @Tag("long")
-    void tlsOfZooKeeper() throws Exception {
+    void connectsToZooKeeperOverTls() throws Exception {
         int port = FreePorts.take();
         // In this JVM, the client would see the server's settings: both read the same system properties.
         try (RunningPeer server = new RunningPeer("java")) {
@@ -188,7 +188,7 @@ class StoreAccessTest {
 
     @Test
     @Tag("long")
-    void tlsOfEtcd() throws Exception {
+    void connectsToEtcdOverTls() throws Exception {
         List<Integer> ports = FreePorts.take(2);
         String member = "127.0.0.1:" + ports.get(0);
         try (RunningPeer server = new RunningPeer("etcd")) {

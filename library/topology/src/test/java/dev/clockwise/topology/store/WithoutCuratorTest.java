@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class WithoutCuratorTest {
 
     @Test
-    void otherStoresOpenWithoutIt() throws Exception {
+    void fileAndEtcdStoresOpenWithoutCurator() throws Exception {
         List<URL> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             if (!entry.matches(".*(curator|zookeeper)[^/]*\\.jar")) {

@@ -15,49 +15,52 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a node. It never connects again, so all its commands reach the same server, and none is sent twice. It
- * ends at the first command without an answer. Results fail with {@link MoveException}.
+ * A client for a single connection to a node. It never reconnects, so all commands reach the same server and none is
+ * sent twice. The connection is closed as soon as a command fails without a reply. Futures fail with
+ * {@link MoveException}.
  *
- * <p>Thread-safe. In the event loop it sends at once, and all commands of one turn leave together.
+ * <p>Thread-safe. Commands issued during one event loop iteration are flushed together.
  */
 public final class AsyncNodeClient implements NodeClient {
-    private final Nodes nodes;
+    private final NodeClientFactory nodes;
     private final Node node;
     private final Supplier<NodeConnection> connector;
     private @Nullable NodeConnection connection;
 
-    AsyncNodeClient(Nodes nodes, Node node, Supplier<NodeConnection> connector) {
+    AsyncNodeClient(NodeClientFactory nodes, Node node, Supplier<NodeConnection> connector) {
         this.nodes = nodes;
         this.node = node;
         this.connector = connector;
     }
 
-    /** The node at the other end. */
     public Node node() {
         return node;
     }
 
-    /** A node and its server, for people. In a move, one node can have two servers. */
-    public static String name(Node node) {
-        return "node " + node.quotedId() + " (" + Nodes.place(node) + ")";
+    /**
+     * Describes a node by id and address for messages. The address matters because a node can have two servers during a
+     * move.
+     */
+    public static String describe(Node node) {
+        return "node " + node.quotedId() + " (" + NodeClientFactory.hostAndPort(node) + ")";
     }
 
     @Override
-    public CompletableFuture<Value> send(byte[]... words) {
-        byte[] command = words[0];
+    public CompletableFuture<Value> send(byte[]... arguments) {
+        byte[] command = arguments[0];
         return nodes.inLoop(() -> NodeClient.over(connection()::send, failure -> abort(command, failure))
-                .send(words));
+                .send(arguments));
     }
 
     private MoveException abort(byte[] command, Failure failure) {
         if (!isBroken()) {
             nodes.loop().execute(connection()::abort);
         }
-        return MoveException.retryable(failed(new String(command, StandardCharsets.UTF_8), failure.error()));
+        return MoveException.retryable(failureMessage(new String(command, StandardCharsets.UTF_8), failure.error()));
     }
 
-    /** Returns a view that reports error replies as {@link Failed}, so that the steps of replication can classify them. */
-    @SuppressWarnings("UnnecessaryMethodReference") // the view must not inherit refusal()
+    /** Returns a view that reports error replies as {@link CommandFailure}, so that replication code can classify them. */
+    @SuppressWarnings("UnnecessaryMethodReference") // the view must not inherit this class's error mapping
     public NodeClient withRawErrors() {
         return this::send;
     }
@@ -79,66 +82,77 @@ public final class AsyncNodeClient implements NodeClient {
     }
 
     @Override
-    public MoveException refusal(String command, String error) {
-        String why = failed(command, error);
+    public MoveException errorException(String command, String error) {
+        String message = failureMessage(command, error);
         return error.matches("(BUSY|LOADING) .*") || error.contains("READONLY ")
-                ? MoveException.retryable(why)
-                : new MoveException(why);
+                ? MoveException.retryable(message)
+                : new MoveException(message);
     }
 
-    private String failed(String command, String error) {
-        return command + " failed at " + name(node) + ": " + error;
+    private String failureMessage(String command, String error) {
+        return command + " failed on " + describe(node) + ": " + error;
     }
 
-    /** A field of {@code INFO}. */
-    public CompletableFuture<String> field(String section, String name) {
+    /** Reads a field of {@code INFO}. */
+    public CompletableFuture<String> infoField(String section, String name) {
         return info(section)
-                .thenApply(info -> Optional.ofNullable(info.fields().get(name)).orElseThrow(this::noRedis));
+                .thenApply(info -> Optional.ofNullable(info.fields().get(name)).orElseThrow(this::notRedisError));
     }
 
-    /** The fence of the server; negative if it has no true one. */
+    /**
+     * Reads the server's fence, the topology version below which routers are locked out. The result is negative if
+     * there is no valid fence.
+     */
     public CompletableFuture<Long> fence() {
-        return send(Fence.reading()).thenApply(reply -> {
+        return send(Fence.readCommand()).thenApply(reply -> {
             if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
-                throw refusal("GETRANGE", error.text());
+                throw errorException("GETRANGE", error.text());
             }
             return Fence.versionOf(reply.toString());
         });
     }
 
-    /** Whether the fence has exactly this version, and was written since the server started. */
-    public CompletableFuture<Boolean> hasFenceOfThisRun(long version) {
-        return field("server", "run_id")
+    /** Checks that the fence has exactly this version and was written since the server last started. */
+    public CompletableFuture<Boolean> hasFenceSinceRestart(long version) {
+        return infoField("server", "run_id")
                 .thenCombine(
-                        ask(Fence.reading()), (run, found) -> found.toString().equals(Fence.text(version, run)));
+                        execute(Fence.readCommand()),
+                        (runId, value) -> value.toString().equals(Fence.encode(version, runId)));
     }
 
-    /** Raises the fence to a version that was published. It fails if the fence is higher: then this mover was overtaken. */
+    /**
+     * Raises the fence to a published version. Fails if the fence is already higher, which means that this mover has
+     * been superseded.
+     */
     public CompletableFuture<Long> raiseFence(long version) {
-        String what = "raising the fence";
+        String operation = "raising the fence";
         return nodes.inLoop(() -> Fence.raise(connection(), version)).handle((fence, problem) -> {
             if (problem != null) {
-                NodeClient.Failed failed = NodeClient.Failed.of(problem);
-                boolean refused = failed.wasAnswered() && problem.getCause() instanceof NodeClient.Failed;
-                throw refused ? refusal(what, failed.error()) : MoveException.retryable(failed(what, failed.error()));
+                NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(problem);
+                boolean rejectedByServer =
+                        failed.isErrorReply() && problem.getCause() instanceof NodeClient.CommandFailure;
+                throw rejectedByServer
+                        ? errorException(operation, failed.error())
+                        : MoveException.retryable(failureMessage(operation, failed.error()));
             }
             if (fence > version) {
-                throw MoveException.retryable(failed(what, "it is at version " + fence + " already"));
+                throw MoveException.retryable(failureMessage(operation, "it is already at version " + fence));
             }
             return fence;
         });
     }
 
-    MoveException noRedis() {
-        return new MoveException("node " + node.quotedId() + " does not answer like a Redis server: check its address");
+    MoveException notRedisError() {
+        return new MoveException(
+                "node " + node.quotedId() + " does not appear to be a Redis server: check its address");
     }
 
-    /** Ask this in the event loop. */
+    /** Returns whether the connection has been closed. Must be called on the event loop. */
     public boolean isBroken() {
         return connection != null && connection.isClosed();
     }
 
-    /** Closes it when all its commands have their replies. */
+    /** Closes the connection once all pending replies have arrived. */
     public void close() {
         nodes.loop().execute(() -> {
             if (connection != null) {

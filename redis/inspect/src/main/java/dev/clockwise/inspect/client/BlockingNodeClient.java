@@ -4,8 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.reply.ScanCursor;
-import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Value;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -23,26 +23,29 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The blocking facade of {@link AsyncNodeClient}. No event loop may call it. It throws {@link MoveException}. */
+/**
+ * A blocking wrapper for {@link AsyncNodeClient}. Must not be called from an event loop. Failures are thrown as
+ * {@link MoveException}.
+ */
 public final class BlockingNodeClient implements AutoCloseable {
-    /** So many keys go into one command. Other clients of the node wait for it. */
-    public static final int BATCH = 250;
+    /** The number of keys per command, kept small because each command blocks the node's other clients. */
+    public static final int BATCH_SIZE = 250;
 
     private static final int THREADS = 16;
 
     private final Node node;
-    private final AsyncNodeClient line;
-    private final long start = System.nanoTime();
-    private final long nanos;
+    private final AsyncNodeClient async;
+    private final long startNanos = System.nanoTime();
+    private final long budgetNanos;
     private final ScanCursor cursor = ScanCursor.ofKeys();
     private Runnable afterClose = () -> {};
-    private long seen;
+    private long scannedKeys;
 
-    /** A client that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
-    public BlockingNodeClient(Nodes nodes, Node node, long nanos) {
+    /** Creates a client with a total time budget. The connection's timeouts also apply to each command. */
+    public BlockingNodeClient(NodeClientFactory nodes, Node node, long budgetNanos) {
         this.node = node;
-        this.line = nodes.line(node);
-        this.nanos = nanos;
+        this.async = nodes.newClient(node);
+        this.budgetNanos = budgetNanos;
     }
 
     /** Returns a client with its own event loop, for a router or a server outside any fleet. The timeout applies to each command. */
@@ -50,14 +53,17 @@ public final class BlockingNodeClient implements AutoCloseable {
         NodeOptions options =
                 NodeOptions.of("client").withConnectTimeout(timeout).withReplyTimeout(timeout);
         Node node = Node.of(NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort()));
-        Nodes nodes = Nodes.unnamed("clockwise-client", options);
+        NodeClientFactory nodes = NodeClientFactory.unnamed("clockwise-client", options);
         BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE);
         client.afterClose = nodes::close;
         return client;
     }
 
-    /** Does the same for several nodes at a time, so that a silent one does not hold up the others. */
-    public static <T> void each(Collection<T> nodes, Consumer<T> work) {
+    /**
+     * Runs {@code work} for the nodes concurrently and waits for all of them, so that an unresponsive node does not
+     * delay the others.
+     */
+    public static <T> void forEachConcurrently(Collection<T> nodes, Consumer<T> work) {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "clockwise-visit"));
         try {
             CompletableFuture.allOf(nodes.stream()
@@ -69,40 +75,39 @@ public final class BlockingNodeClient implements AutoCloseable {
         }
     }
 
-    /** The node at the other end. */
     public Node node() {
         return node;
     }
 
-    /** Returns the reply to a {@linkplain Words#command command}, and throws if it is an error. */
-    public Value ask(Object... parts) {
-        return await(parts[0].toString(), line.ask(parts));
+    /** Sends a {@linkplain RespConversions#command command} and returns its reply. Throws if the reply is an error. */
+    public Value call(Object... arguments) {
+        return await(arguments[0].toString(), async.execute(arguments));
     }
 
-    /** Returns the reply to a command, which may be a {@link Value.Error}. */
-    public Value send(Object... parts) {
-        return await(parts[0].toString(), line.send(Words.command(parts)));
+    /** Sends a command and returns its reply, which may be a {@link Value.Error}. */
+    public Value send(Object... arguments) {
+        return await(arguments[0].toString(), async.send(RespConversions.command(arguments)));
     }
 
     /** Sends the command once for each key, in one pipeline. */
-    public List<Value> askEach(String command, List<byte[]> keys) {
+    public List<Value> callForEachKey(String command, List<byte[]> keys) {
         List<CompletableFuture<Value>> replies =
-                keys.stream().map(key -> line.ask(command, key)).toList();
+                keys.stream().map(key -> async.execute(command, key)).toList();
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
-    /** The connection, for commands that are sent side by side. */
-    public AsyncNodeClient line() {
-        return line;
+    /** Returns the underlying asynchronous client, for pipelining. */
+    public AsyncNodeClient async() {
+        return async;
     }
 
-    /** Waits for a result of the connection. {@code command} names it in an error. */
+    /** Waits for a reply within the remaining time budget. {@code command} is used in the error message. */
     public <T> T await(String command, CompletableFuture<T> reply) {
-        long remaining = nanos - (System.nanoTime() - start);
-        return await(reply, remaining, () -> "node " + node.quotedId() + " did not answer " + command + " in time");
+        long remaining = budgetNanos - (System.nanoTime() - startNanos);
+        return await(reply, remaining, () -> "node " + node.quotedId() + " did not reply to " + command + " in time");
     }
 
-    /** Waits for a result with a timeout of its own. */
+    /** Waits for a result with an explicit timeout. */
     public static <T> T await(CompletableFuture<T> reply, long timeoutNanos, Supplier<String> timeoutMessage) {
         try {
             return reply.get(timeoutNanos, TimeUnit.NANOSECONDS);
@@ -117,65 +122,64 @@ public final class BlockingNodeClient implements AutoCloseable {
         }
     }
 
-    /** The number that a reply must be. */
-    public long number(Value reply) {
+    /** Returns the value of an integer reply, or throws for any other type. */
+    public long requireInteger(Value reply) {
         if (reply instanceof Value.Number number) {
             return number.number();
         }
-        throw line.noRedis();
+        throw async.notRedisError();
     }
 
-    /** A field of {@code INFO}. */
-    public String field(String section, String name) {
-        return await("INFO", line.field(section, name));
+    /** Returns a field of {@code INFO}. */
+    public String infoField(String section, String name) {
+        return await("INFO", async.infoField(section, name));
     }
 
-    /** The fence of the node; negative if it has no true one. */
+    /** Returns the node's fence version, or a negative number if it has no valid fence. */
     public long fence() {
-        return await("GETRANGE", line.fence());
+        return await("GETRANGE", async.fence());
     }
 
-    /** The reply to {@code CLIENT LIST}. */
+    /** Returns the parsed reply to {@code CLIENT LIST}. */
     public List<ClientEntry> clients() {
-        return await("CLIENT", line.clients());
+        return await("CLIENT", async.clients());
     }
 
-    /** Whether {@link #nextKeys} has more to give within a budget of keys. */
-    public boolean hasKeys(long budget) {
-        return cursor.hasNext() && seen < budget;
+    /** Returns whether the scan is unfinished and has returned fewer than {@code maxKeys} keys. */
+    public boolean hasMoreKeys(long maxKeys) {
+        return cursor.hasNext() && scannedKeys < maxKeys;
     }
 
-    /** The next step of the walk over the node's keys. The fence is left out. */
+    /** Returns the next batch of keys from {@code SCAN}, excluding Clockwise's reserved keys. */
     public List<byte[]> nextKeys() {
         List<Value> page;
         try {
-            page = cursor.advance(await("SCAN", line.ask(cursor.nextCommand(BATCH))));
-        } catch (IllegalArgumentException notAPage) {
-            throw line.noRedis();
+            page = cursor.advance(await("SCAN", async.execute(cursor.nextCommand(BATCH_SIZE))));
+        } catch (IllegalArgumentException e) {
+            throw async.notRedisError();
         }
         List<byte[]> keys = new ArrayList<>();
         for (Value value : page) {
-            if (value instanceof Value.Text key && !ReservedKeys.has(key.bytes())) {
+            if (value instanceof Value.Text key && !ReservedKeys.contains(key.bytes())) {
                 keys.add(key.bytes());
             }
         }
-        seen += keys.size();
+        scannedKeys += keys.size();
         return keys;
     }
 
-    /** So many keys the walk has given. */
-    public long seen() {
-        return seen;
+    /** Returns the number of keys that the scan has returned. */
+    public long scannedKeys() {
+        return scannedKeys;
     }
 
-    /** Whether the walk is over. */
-    public boolean sawAll() {
+    public boolean isScanComplete() {
         return !cursor.hasNext();
     }
 
     @Override
     public void close() {
-        line.close();
+        async.close();
         afterClose.run();
     }
 }

@@ -2,39 +2,44 @@ package dev.clockwise.inspect.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why the work at a node cannot go on, in one line for people. */
+/** Signals that an operation on a node failed. The message is a single line suitable for users. */
 public final class MoveException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final boolean retryable;
 
-    private MoveException(String why, @Nullable Throwable cause, boolean retryable) {
-        super(why, cause);
+    private MoveException(String message, @Nullable Throwable cause, boolean retryable) {
+        super(message, cause);
         this.retryable = retryable;
     }
 
-    /** A second try would end in the same way. */
-    public MoveException(String why) {
-        this(why, null, false);
+    /** Creates a non-retryable exception. */
+    public MoveException(String message) {
+        this(message, null, false);
     }
 
-    /** The same with a cause. */
-    public MoveException(String why, Throwable cause) {
-        this(why, cause, false);
+    /** Creates a non-retryable exception with a cause. */
+    public MoveException(String message, Throwable cause) {
+        this(message, cause, false);
     }
 
-    /** The state of the work is unknown, for example after a lost connection. It may begin again. */
-    public static MoveException retryable(String why) {
-        return new MoveException(why, null, true);
+    /**
+     * Creates a retryable exception, for transient failures such as a lost connection, after which the operation's
+     * state is unknown.
+     */
+    public static MoveException retryable(String message) {
+        return new MoveException(message, null, true);
     }
 
-    /** Whether the work may begin again. */
+    /** Returns whether the operation may be restarted. */
     public boolean isRetryable() {
         return retryable;
     }
 
-    /** The same problem as one of these. Even a fault of this program must not leave a hold behind. */
+    /** Wraps any exception, so that even a bug triggers the normal cleanup and does not leave requests paused. */
     public static MoveException of(RuntimeException problem) {
-        return problem instanceof MoveException known ? known : new MoveException(problem.toString(), problem);
+        return problem instanceof MoveException moveException
+                ? moveException
+                : new MoveException(problem.toString(), problem);
     }
 }

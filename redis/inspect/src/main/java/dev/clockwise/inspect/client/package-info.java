@@ -1,7 +1,7 @@
 /**
- * Sends commands to nodes over the router's connections, with their passwords, TLS and fence. {@code Nodes} opens them under
- * one version. {@code AsyncNodeClient} returns futures, and {@code BlockingNodeClient} waits. Both fail with
- * {@code MoveException}. {@code RunningRouter} is a view of a router in this process.
+ * Clients for sending administrative commands to nodes, with the router's authentication, TLS and fencing.
+ * {@code NodeClientFactory} creates them. {@code AsyncNodeClient} returns futures and {@code BlockingNodeClient}
+ * blocks; both fail with {@code MoveException}. {@code RouterView} gives access to a router in this process.
  */
 @NullMarked
 package dev.clockwise.inspect.client;

@@ -22,16 +22,16 @@ class BlockingNodeClientTest {
     }
 
     @Test
-    void askThrowsAnErrorReplyAndSendReturnsIt() throws Exception {
+    void callThrowsOnErrorReplyAndSendReturnsIt() throws Exception {
         try (RedisServer server = RedisServer.start();
                 BlockingNodeClient client = open(server)) {
             byte[] binary = {0, (byte) 0xff, '\r', '\n'};
-            client.ask("SET", "k", binary, List.of("EX", 600));
+            client.call("SET", "k", binary, List.of("EX", 600));
             assertThat(client.send("INCR", "k")).isInstanceOf(Value.Error.class);
-            assertThatThrownBy(() -> client.ask("INCR", "k"))
+            assertThatThrownBy(() -> client.call("INCR", "k"))
                     .isInstanceOf(MoveException.class)
                     .hasMessageContainingAll("INCR failed", "not an integer");
-            assertThat(client.ask("GET", "k")).isEqualTo(new Value.Text(binary));
+            assertThat(client.call("GET", "k")).isEqualTo(new Value.Text(binary));
         }
     }
 
@@ -40,16 +40,16 @@ class BlockingNodeClientTest {
         try (RedisServer server = RedisServer.start();
                 BlockingNodeClient client = open(server)) {
             ClientName name = new ClientName("router/0123abcd", 7);
-            client.ask("CLIENT", "SETNAME", name);
+            client.call("CLIENT", "SETNAME", name);
             assertThat(client.clients())
                     .filteredOn(entry -> entry.name().equals(name))
                     .extracting(ClientEntry::id)
-                    .containsExactly(client.number(client.ask("CLIENT", "ID")));
-            assertThat(client.field("server", "tcp_port")).isEqualTo(Integer.toString(server.port()));
+                    .containsExactly(client.requireInteger(client.call("CLIENT", "ID")));
+            assertThat(client.infoField("server", "tcp_port")).isEqualTo(Integer.toString(server.port()));
 
-            client.ask("EVAL", "for i = 1, 1000 do redis.call('SET', i, i) end", 0);
+            client.call("EVAL", "for i = 1, 1000 do redis.call('SET', i, i) end", 0);
             Set<Value> keys = new HashSet<>();
-            while (client.hasKeys(Long.MAX_VALUE)) {
+            while (client.hasMoreKeys(Long.MAX_VALUE)) {
                 client.nextKeys().forEach(key -> keys.add(new Value.Text(key)));
             }
             assertThat(keys).hasSize(1000);
@@ -61,7 +61,7 @@ class BlockingNodeClientTest {
         try (RedisServer server = RedisServer.start()) {
             BlockingNodeClient client = open(server);
             try (client) {
-                client.ask("QUIT");
+                client.call("QUIT");
                 assertThatThrownBy(() -> client.send("PING")).isInstanceOf(MoveException.class);
             }
             assertThatThrownBy(() -> client.send("PING")).isInstanceOf(MoveException.class);

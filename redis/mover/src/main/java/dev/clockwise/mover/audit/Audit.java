@@ -5,7 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
@@ -13,7 +13,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,42 +29,42 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over the servers of a topology that finds stray keys: keys of which the server is no holder. Under replication it also compares
- * the in-sync copies. It holds its connections
- * and the stray keys until it is closed. Its methods wait. Not thread-safe.
+ * Scans the servers of a topology for stray keys: keys on a server that should not store them. Under replication, it
+ * also compares the in-sync copies. An audit keeps its connections and the stray key names until it is closed. Methods
+ * block. Not thread-safe.
  */
 public final class Audit implements AutoCloseable {
-    /** So much memory holds stray keys. Further ones are only counted. */
-    private static final long MOST_BYTES = 128 << 20;
+    /** Stray keys beyond this limit are counted but not stored. */
+    private static final long MAX_KEY_MEMORY_BYTES = 128 << 20;
 
-    private static final int BYTES_BESIDE_A_KEY = 96;
-    private static final int EXAMPLES = 3;
+    private static final int KEY_OVERHEAD_BYTES = 96;
+    private static final int MAX_EXAMPLES = 3;
 
     private final Revision revision;
     private final Placement placement;
-    private final Nodes nodes;
+    private final NodeClientFactory nodes;
 
     /** Null without replication. */
     private final @Nullable Membership membership;
 
     private final Set<String> notInSync;
-    private final CopyComparison comparison;
+    private final ReplicaComparator comparison;
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, Server> byNode = new HashMap<>();
-    private long room = MOST_BYTES;
+    private long remainingMemory = MAX_KEY_MEMORY_BYTES;
 
     /**
-     * What was found on one server.
+     * The result for one server.
      *
-     * @param ids the nodes that are this server; usually one
-     * @param seen so many keys were looked at
-     * @param stray so many of them belong to another server
-     * @param onlyCopies so many stray keys were not found at their primary
-     * @param examples the first stray keys, escaped for people
-     * @param complete whether all keys were looked at. A node that is out of sync is not asked
-     * @param problem why the server could not be read; else null
+     * @param ids the ids of the nodes that point to this server; usually one
+     * @param seen the number of keys scanned
+     * @param stray the number of keys that belong on another server
+     * @param onlyCopies the number of stray keys that their primary does not have
+     * @param examples the first stray keys, escaped for display
+     * @param complete whether all keys were scanned; out-of-sync nodes are skipped
+     * @param problem why the server could not be read, or null
      */
-    public record Count(
+    public record ServerResult(
             List<String> ids,
             long seen,
             long stray,
@@ -73,7 +73,7 @@ public final class Audit implements AutoCloseable {
             boolean complete,
             @Nullable String problem) {}
 
-    /** One Redis process. Several nodes may name it, even by different addresses. */
+    /** One Redis process. Several nodes may point to it, even with different addresses. */
     static final class Server {
         final BlockingNodeClient client;
         final List<Node> nodes = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class Audit implements AutoCloseable {
         @Nullable
         String problem;
 
-        /** It may be dead, and a refill replaces its keys anyway. */
+        /** An out-of-sync server is skipped: it may be down, and a resync replaces its keys anyway. */
         boolean outOfSync;
 
         private @Nullable String runId;
@@ -97,8 +97,8 @@ public final class Audit implements AutoCloseable {
             return nodes.stream().anyMatch(Node::isActive);
         }
 
-        /** Does something with the server, unless it is out of sync or has failed before. */
-        void attempt(Runnable work) {
+        /** Runs an action and records its failure, unless the server is out of sync or has already failed. */
+        void runIfAvailable(Runnable work) {
             try {
                 if (problem == null && !outOfSync) {
                     work.run();
@@ -108,51 +108,53 @@ public final class Audit implements AutoCloseable {
             }
         }
 
-        private Count count() {
+        private ServerResult count() {
             List<String> examples = strayKeys.stream()
-                    .limit(EXAMPLES)
-                    .map(key -> Wording.key(key.bytes(), 0, key.bytes().length))
+                    .limit(MAX_EXAMPLES)
+                    .map(key -> Formatting.key(key.bytes(), 0, key.bytes().length))
                     .toList();
-            return new Count(
+            return new ServerResult(
                     nodes.stream().map(Node::id).toList(),
-                    client.seen(),
+                    client.scannedKeys(),
                     stray,
                     onlyCopies,
                     examples,
-                    client.sawAll() && problem == null,
+                    client.isScanComplete() && problem == null,
                     problem);
         }
     }
 
-    private Audit(Revision revision, Placement placement, @Nullable Membership membership, Nodes nodes) {
+    private Audit(Revision revision, Placement placement, @Nullable Membership membership, NodeClientFactory nodes) {
         this.membership = membership;
         this.notInSync = revision.replication().stream()
                 .flatMap(section -> section.notInSync().stream())
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        this.comparison = new CopyComparison(nodes, key -> holders(key, true));
+        this.comparison = new ReplicaComparator(nodes, key -> holders(key, true));
         this.revision = revision;
         this.placement = placement;
         this.nodes = nodes;
     }
 
     /**
-     * Walks all nodes, drained ones too. It changes nothing.
+     * Scans all nodes, including drained ones, without modifying them.
      *
-     * @param budget the walk leaves a server when it has seen so many keys there
-     * @param options changes how nodes are reached
-     * @throws IllegalArgumentException if a node has no Redis address, or the replication section does not fit
+     * @param maxKeysPerServer the number of keys after which the scan of a server stops
+     * @param options customizes the connection options
+     * @throws IllegalArgumentException if a node has no Redis address, or the replication section does not match the
+     *     topology
      */
-    public static Audit walk(Revision revision, Placement placement, long budget, UnaryOperator<NodeOptions> options) {
+    public static Audit run(
+            Revision revision, Placement placement, long maxKeysPerServer, UnaryOperator<NodeOptions> options) {
         Topology topology = placement.topology();
         Membership membership = revision.storedReplicas() > 1 ? Membership.of(revision) : null;
-        Audit audit =
-                new Audit(revision, placement, membership, Nodes.open(topology.nodes(), revision.version(), options));
+        Audit audit = new Audit(
+                revision, placement, membership, NodeClientFactory.open(topology.nodes(), revision.version(), options));
         try {
-            audit.identify();
-            audit.servers.forEach(server -> server.attempt(() -> audit.scan(server, budget)));
+            audit.groupByRunId();
+            audit.servers.forEach(server -> server.runIfAvailable(() -> audit.scan(server, maxKeysPerServer)));
             audit.comparison.confirm();
-            audit.checkStates();
+            audit.verifyReplicationState();
             return audit;
         } catch (RuntimeException e) {
             audit.close();
@@ -160,23 +162,24 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private void identify() {
+    private void groupByRunId() {
         List<Server> all = placement.topology().nodes().stream()
                 .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
                 .toList();
         all.forEach(server -> server.outOfSync = member(server.client.node())
                 .filter(member -> member.state() == Member.State.OUT_OF_SYNC)
                 .isPresent());
-        BlockingNodeClient.each(
-                all, server -> server.attempt(() -> server.runId = server.client.field("server", "run_id")));
+        BlockingNodeClient.forEachConcurrently(
+                all, server -> server.runIfAvailable(() -> server.runId = server.client.infoField("server", "run_id")));
         Map<String, Server> byRunId = new HashMap<>();
-        for (Server each : all) {
-            Server server = each.runId == null ? each : byRunId.computeIfAbsent(each.runId, any -> each);
+        for (Server candidate : all) {
+            Server server =
+                    candidate.runId == null ? candidate : byRunId.computeIfAbsent(candidate.runId, absent -> candidate);
             if (server.nodes.isEmpty()) {
                 servers.add(server);
             }
-            server.nodes.add(each.client.node());
-            byNode.put(each.client.node().id(), server);
+            server.nodes.add(candidate.client.node());
+            byNode.put(candidate.client.node().id(), server);
         }
     }
 
@@ -184,7 +187,7 @@ public final class Audit implements AutoCloseable {
         return membership == null ? Optional.empty() : membership.section().member(node.id());
     }
 
-    /** The servers of a key's preference list, or only those that are in sync. */
+    /** Returns the servers in a key's preference list, optionally only those that are in sync. */
     private List<Server> holders(byte[] key, boolean inSync) {
         boolean unavailable = membership != null
                 && membership.mayLackCopies()
@@ -196,18 +199,20 @@ public final class Audit implements AutoCloseable {
                 .toList();
     }
 
-    /** The copies at a server prove nothing if it was flushed, or if routers have gone on to another version. */
-    private void checkStates() {
+    /**
+     * Marks servers whose comparison is unreliable, because they were flushed or have seen a newer topology version.
+     */
+    private void verifyReplicationState() {
         boolean differ = divergence().differing() > 0;
         for (Server server : servers) {
             member(server.client.node())
                     .filter(Member::isInSync)
-                    .ifPresent(member -> server.attempt(() -> {
+                    .ifPresent(member -> server.runIfAvailable(() -> {
                         String name = "node " + server.client.node().quotedId();
                         if (!state(server, "incarnation").equals(member.incarnation())
-                                || !Incarnation.isOfRun(member, String.valueOf(server.runId))) {
+                                || !Incarnation.matchesRunId(member, String.valueOf(server.runId))) {
                             throw new MoveException(name
-                                    + " has restarted or was flushed: wait for its refill, or run clockwise recover");
+                                    + " has restarted or was flushed: wait for its resync, or run clockwise recover");
                         }
                         String seen = state(server, "version");
                         if (differ
@@ -221,29 +226,30 @@ public final class Audit implements AutoCloseable {
     }
 
     private static String state(Server server, String field) {
-        Value value = server.client.ask("HGET", ReservedKeys.REPLICATION, field);
+        Value value = server.client.call("HGET", ReservedKeys.REPLICATION, field);
         // The state may be evicted at the moment. Its backup has the same fields.
         return (value instanceof Value.Text
                         ? value
-                        : server.client.ask("HGET", ReservedKeys.REPLICATION + ":floors", field))
+                        : server.client.call("HGET", ReservedKeys.REPLICATION + ":floors", field))
                 .toString();
     }
 
-    private void scan(Server server, long budget) {
-        while (server.client.hasKeys(budget)) {
+    private void scan(Server server, long maxKeysPerServer) {
+        while (server.client.hasMoreKeys(maxKeysPerServer)) {
             Map<Server, List<byte[]>> byOwner = new HashMap<>();
             List<byte[]> page = server.client.nextKeys();
             for (byte[] key : page) {
                 List<Server> holders = holders(key, false);
-                if (!holders.isEmpty() && !holders.contains(server) && remember(server, key)) {
+                if (!holders.isEmpty() && !holders.contains(server) && recordStrayKey(server, key)) {
                     Server owner = holders(key, true).stream().findFirst().orElse(holders.get(0));
-                    byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(key);
+                    byOwner.computeIfAbsent(owner, absent -> new ArrayList<>()).add(key);
                 }
             }
             byOwner.forEach((owner, keys) -> {
                 server.stray += keys.size();
                 server.onlyCopies += keys.size();
-                owner.attempt(() -> server.onlyCopies -= owner.client.number(owner.client.ask("EXISTS", keys)));
+                owner.runIfAvailable(
+                        () -> server.onlyCopies -= owner.client.requireInteger(owner.client.call("EXISTS", keys)));
             });
             if (membership != null) {
                 comparison.add(server, page);
@@ -251,24 +257,24 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** Reports whether the key is new. SCAN may give a key twice. */
-    private boolean remember(Server server, byte[] key) {
-        room -= key.length + BYTES_BESIDE_A_KEY;
+    /** Records a stray key, and returns false for a duplicate, which SCAN may return. */
+    private boolean recordStrayKey(Server server, byte[] key) {
+        remainingMemory -= key.length + KEY_OVERHEAD_BYTES;
         Value.Text text = new Value.Text(key);
-        return room >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
+        return remainingMemory >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
     }
 
-    /** What was found, in the order of the ids. */
-    public List<Count> counts() {
+    /** Returns the result for each server, ordered by node id. */
+    public List<ServerResult> counts() {
         return servers.stream().map(Server::count).toList();
     }
 
-    /** How the in-sync copies differ. */
+    /** Returns the differences between in-sync copies. */
     public Divergence divergence() {
         return comparison.result();
     }
 
-    /** The repair of the keys whose copies differ. It has not begun. The topology must be replicated. */
+    /** Prepares a repair of the keys whose copies differ. The topology must be replicated. */
     public Repair repair() {
         return new Repair(
                 nodes,
@@ -278,13 +284,14 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * The removal of the stray keys that were found. It has not begun.
+     * Prepares the removal of the stray keys.
      *
-     * @param unchanged reports whether the topology is still the one of this audit; asked before each batch
-     * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
+     * @param unchanged returns whether the audited topology is still current; checked before each batch
+     * @param trusted whether to continue if no router confirms the topology. A router with a different topology always
+     *     stops the removal.
      */
-    public Removal removal(BooleanSupplier unchanged, boolean trusted) {
-        return new Removal(
+    public StrayKeyRemoval removal(BooleanSupplier unchanged, boolean trusted) {
+        return new StrayKeyRemoval(
                 revision, servers.stream().filter(server -> !server.outOfSync).toList(), unchanged, trusted);
     }
 

@@ -3,13 +3,13 @@ package dev.clockwise.mover.audit;
 import java.util.List;
 
 /**
- * How the in-sync copies of a replicated topology differ.
+ * The differences between the in-sync copies of a replicated topology.
  *
- * @param compared so many keys were compared
- * @param differing so many of them differed in the same way at each of three looks
- * @param missingAtPrimary so many of those exist only at replicas. A repair deletes them
- * @param unconfirmed so many more differed at the first look, and did not fit into memory
- * @param examples the first differences, for people
+ * @param compared the number of keys compared
+ * @param differing the number of keys that showed the same difference in three consecutive checks
+ * @param missingAtPrimary how many of the differing keys exist only on replicas; a repair deletes them
+ * @param unconfirmed the number of further mismatches that were not rechecked for lack of memory
+ * @param examples descriptions of the first differences
  */
 public record Divergence(
         long compared, long differing, long missingAtPrimary, long unconfirmed, List<String> examples) {}

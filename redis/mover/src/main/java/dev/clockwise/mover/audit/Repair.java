@@ -2,14 +2,14 @@ package dev.clockwise.mover.audit;
 
 import dev.clockwise.inspect.Presence;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.Audit.Server;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.Incarnation;
-import dev.clockwise.router.replication.Refill;
-import dev.clockwise.router.replication.StepException;
+import dev.clockwise.router.replication.ReplicationException;
+import dev.clockwise.router.replication.Resync;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,26 +19,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the differing keys of an {@link Audit} from their primaries to their replicas, as a write does. So it never overwrites
- * a newer value. Not thread-safe.
+ * Copies the differing keys of an {@link Audit} from their primaries to their replicas. It uses the replication
+ * protocol, so it never overwrites a newer value. Not thread-safe.
  */
 public final class Repair {
 
-    private final Nodes nodes;
+    private final NodeClientFactory nodes;
     private final Membership membership;
     private final Function<Holder, Server> servers;
     private final List<byte[]> keys;
     private long repaired;
 
     /**
-     * How it ended.
+     * The result of a repair.
      *
-     * @param repaired so many keys were copied
-     * @param stopped why it ended early; else null
+     * @param repaired the number of keys copied
+     * @param stopReason why the repair stopped early, or null
      */
-    public record Outcome(long repaired, @Nullable String stopped) {}
+    public record Outcome(long repaired, @Nullable String stopReason) {}
 
-    Repair(Nodes nodes, Membership membership, Function<Holder, Server> servers, List<byte[]> keys) {
+    Repair(NodeClientFactory nodes, Membership membership, Function<Holder, Server> servers, List<byte[]> keys) {
         this.nodes = nodes;
         this.membership = membership;
         this.servers = servers;
@@ -46,10 +46,11 @@ public final class Repair {
     }
 
     /**
-     * Checks all servers, asks for consent, checks them again, and copies. Call it once.
+     * Checks all servers, asks for confirmation, checks them again, and copies the keys. May be called only once.
      *
-     * @param unchanged reports whether the topology is still the one of the audit
-     * @param trusted whether to go on where no router confirms the version. A router that contradicts always stops it.
+     * @param unchanged returns whether the audited topology is still current
+     * @param trusted whether to continue if no router confirms the version. A router with a different version always
+     *     stops the repair.
      */
     public Outcome run(BooleanSupplier unchanged, boolean trusted, BooleanSupplier consent) {
         try {
@@ -65,10 +66,13 @@ public final class Repair {
     }
 
     private List<Holder> live() {
-        return membership.holders().stream().filter(Holder::takesWrites).toList();
+        return membership.holders().stream().filter(Holder::receivesWrites).toList();
     }
 
-    /** A repair raises the version at the servers. With that of a draft, they would refuse the routers' writes. */
+    /**
+     * Verifies that the routers use this version. A repair raises the servers' version, so an unpublished one would
+     * lock the routers out.
+     */
     private void check(BooleanSupplier unchanged, boolean trusted) {
         long version = membership.version();
         if (!unchanged.getAsBoolean()) {
@@ -81,10 +85,10 @@ public final class Repair {
                 throw new MoveException(
                         holder + " could not be read: run the audit again when it is in sync, or failed over");
             }
-            List<Presence> routers = Presence.in(server.client.clients());
+            List<Presence> routers = Presence.parseAll(server.client.clients());
             if (routers.isEmpty() && !trusted) {
                 throw new MoveException("no router is connected to " + holder + ", so none confirms version " + version
-                        + ": if the routers follow this very file or store, add --trust-file");
+                        + ": if the routers use this same file or store, add --trust-file");
             }
             routers.stream()
                     .filter(router -> router.version() != version)
@@ -98,30 +102,30 @@ public final class Repair {
     }
 
     private void copy() {
-        live().forEach(holder -> await(() -> Incarnation.verify(link(holder), membership, holder)));
-        Refill refill = new Refill(membership, this::link, Refill.Pace.FULL, Refill.OnLoss.KEEP);
-        int page = Refill.Pace.FULL.page();
+        live().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
+        Resync resync = new Resync(membership, this::clientFor, Resync.Pacer.UNTHROTTLED, Resync.OnLoss.KEEP);
+        int page = Resync.Pacer.UNTHROTTLED.pageSize();
         for (int from = 0; from < keys.size(); from += page) {
-            List<byte[]> some = keys.subList(from, Math.min(keys.size(), from + page));
-            await(() -> refill.repair(some));
-            repaired += some.size();
+            List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + page));
+            await(() -> resync.repair(batch));
+            repaired += batch.size();
         }
     }
 
-    private NodeClient link(Holder holder) {
-        return servers.apply(holder).client.line().withRawErrors();
+    private NodeClient clientFor(Holder holder) {
+        return servers.apply(holder).client.async().withRawErrors();
     }
 
     private <T> void await(Supplier<CompletableFuture<T>> step) {
         try {
             nodes.inLoop(step).join();
         } catch (CompletionException e) {
-            StepException failed = StepException.of(e);
+            ReplicationException failed = ReplicationException.of(e);
             throw new MoveException(
                     switch (failed.kind()) {
-                        case NEWER ->
+                        case NEWER_VERSION ->
                             "a server has seen a version above " + membership.version() + ": run the audit again";
-                        case LOST -> failed.text() + ": wait for its refill, or run clockwise recover";
+                        case DATA_LOST -> failed.text() + ": wait for its resync, or run clockwise recover";
                         default -> failed.text();
                     },
                     e);

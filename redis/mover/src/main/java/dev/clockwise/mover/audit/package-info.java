@@ -1,6 +1,7 @@
 /**
- * Stray keys: keys that lie on a server that does not own them. {@code Audit} counts them, and {@code Removal} deletes them.
- * {@code CopyComparison} finds the {@code Divergence} of replicas, and {@code Repair} ends it. A removal first checks what the routers serve, so that it never follows a wrong file.
+ * Finds and fixes misplaced or inconsistent data. {@code Audit} counts stray keys (keys on a server that does not own
+ * them), and {@code StrayKeyRemoval} deletes them. {@code ReplicaComparator} finds replicas that differ, and
+ * {@code Repair} recopies them. Both fixes first verify that the routers use the same topology.
  */
 @NullMarked
 package dev.clockwise.mover.audit;

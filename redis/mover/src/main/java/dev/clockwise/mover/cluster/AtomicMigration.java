@@ -12,24 +12,26 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Lets Valkey 9, and Redis 8.4 or newer, move whole ranges of slots themselves. Valkey is asked at the source, Redis at the target. */
+/**
+ * Moves slot ranges with the atomic slot migration of Valkey 9 and of Redis 8.4 or later. Valkey starts a migration on
+ * the source, and Redis on the target.
+ */
 final class AtomicMigration {
-    /** Each migration forks the source, so ranges are long. */
-    private static final int SLOTS = 1024;
+    /** Large, because each migration forks the source. */
+    private static final int MAX_SLOTS_PER_MIGRATION = 1024;
 
-    /** So often a round asks a server to cancel. */
-    private static final int CANCELS = 60;
+    private static final int MAX_CANCEL_ATTEMPTS = 60;
 
     private static final int MAX_ATTEMPTS = 3;
 
-    private static final String VALKEY = "cluster|migrateslots";
-    private static final String REDIS = "cluster|migration";
-    private static final Set<String> ENDS = Set.of("success", "completed", "cancelled", "canceled", "failed");
+    private static final String VALKEY_COMMAND = "cluster|migrateslots";
+    private static final String REDIS_COMMAND = "cluster|migration";
+    private static final Set<String> FINAL_STATES = Set.of("success", "completed", "cancelled", "canceled", "failed");
 
-    private final Cluster cluster;
-    private final Pace pace;
+    private final ClusterClient cluster;
+    private final SlotMoveThrottle throttle;
 
-    /** The command that each server has; empty if it has none. */
+    /** The migration command that each server supports, or an empty string. */
     private final Map<String, String> commands = new HashMap<>();
 
     /** The pairs of source and target ids that have fallen back to {@code MIGRATE}. */
@@ -37,18 +39,18 @@ final class AtomicMigration {
 
     private final TransferRetries retries;
 
-    AtomicMigration(Cluster cluster, Pace pace) {
+    AtomicMigration(ClusterClient cluster, SlotMoveThrottle throttle) {
         this.cluster = cluster;
-        this.pace = pace;
+        this.throttle = throttle;
         retries = new TransferRetries(cluster.clock());
     }
 
     /** Returns whether both servers have the same kind of atomic migration, and allow it. It may still fail. */
-    static boolean isSupported(Cluster cluster, String source, String target) {
+    static boolean isSupported(ClusterClient cluster, String source, String target) {
         String command = detectCommand(cluster, source);
         return !command.isEmpty()
                 && command.equals(detectCommand(cluster, target))
-                && !(command.equals(VALKEY) && cluster.denies(source, "CLUSTER MIGRATESLOTS x x x x x"));
+                && !(command.equals(VALKEY_COMMAND) && cluster.denies(source, "CLUSTER MIGRATESLOTS x x x x x"));
     }
 
     boolean isPossible(ClusterMember source, ClusterMember target) {
@@ -61,21 +63,24 @@ final class AtomicMigration {
         return commands.computeIfAbsent(node.server(), server -> detectCommand(cluster, server));
     }
 
-    private static String detectCommand(Cluster cluster, String server) {
-        return Stream.of(VALKEY, REDIS)
+    private static String detectCommand(ClusterClient cluster, String server) {
+        return Stream.of(VALKEY_COMMAND, REDIS_COMMAND)
                 .filter(name ->
                         !cluster.denies(server, statusCommand(name)) && !cluster.denies(server, "COMMAND INFO " + name))
-                .filter(name -> Cluster.list(cluster.ask(server, "COMMAND INFO " + name)).stream()
+                .filter(name -> ClusterClient.list(cluster.execute(server, "COMMAND INFO " + name)).stream()
                         .anyMatch(Value.Values.class::isInstance))
                 .findFirst()
                 .orElse("");
     }
 
     private static String statusCommand(String command) {
-        return command.equals(VALKEY) ? "CLUSTER GETSLOTMIGRATIONS" : "CLUSTER MIGRATION STATUS ALL";
+        return command.equals(VALKEY_COMMAND) ? "CLUSTER GETSLOTMIGRATIONS" : "CLUSTER MIGRATION STATUS ALL";
     }
 
-    /** Moves the first of these slots. After a permanent or repeated failure, {@link #isPossible} is false for the pair. */
+    /**
+     * Moves a prefix of these slots. After a permanent or repeated failure, {@link #isPossible} returns false for the
+     * pair.
+     */
     void move(ClusterMember source, ClusterMember target, List<Integer> slots, Consumer<String> notes) {
         try {
             retries.attempt(source, target, () -> moveRange(source, target, slots));
@@ -88,74 +93,75 @@ final class AtomicMigration {
         }
     }
 
-    /** Under a throttle, the range has about the keys of one second. */
+    /** Migrates one range. With a rate limit, the range is cut to about one second's worth of keys. */
     private void moveRange(ClusterMember source, ClusterMember target, List<Integer> slots) {
-        pace.await();
-        if (pace.isStopped()) {
+        throttle.await();
+        if (throttle.isStopped()) {
             return;
         }
-        long[] counts = Database.totalCounts(cluster, source.server(), slots.subList(0, Math.min(SLOTS, slots.size())));
+        long[] counts = Database.totalCounts(
+                cluster, source.server(), slots.subList(0, Math.min(MAX_SLOTS_PER_MIGRATION, slots.size())));
         int size = 0;
         long keys = 0;
-        while (size < counts.length && keys < pace.keysPerSecond()) {
+        while (size < counts.length && keys < throttle.keysPerSecond()) {
             keys += counts[size++];
         }
         String ranges =
                 String.join(" ", SlotTransfer.ranges(slots.subList(0, size))).replace('-', ' ');
-        boolean valkey = command(source).equals(VALKEY);
+        boolean valkey = command(source).equals(VALKEY_COMMAND);
         ClusterMember driver = valkey ? source : target;
-        cluster.ask(
+        cluster.execute(
                 driver.server(),
                 valkey
                         ? "CLUSTER MIGRATESLOTS SLOTSRANGE " + ranges + " NODE " + target.id()
                         : "CLUSTER MIGRATION IMPORT " + ranges);
-        await(driver);
+        awaitIdle(driver);
         Map<String, Value> last = tasks(driver).stream()
                 .filter(AtomicMigration::isDriven)
                 .findFirst()
                 .orElse(Map.of());
         if (Set.of("success", "completed").contains(field(last, "state"))) {
-            pace.moved(size, keys);
-        } else if (!pace.isStopped()) {
-            String why = field(last, valkey ? "message" : "last_error");
-            throw Cluster.failure(
-                    source.server() + " could not give slots to " + target.server(),
-                    why + (why.contains("NOAUTH") ? "; set masterauth at " + source.server() : ""));
+            throttle.recordProgress(size, keys);
+        } else if (!throttle.isStopped()) {
+            String reason = field(last, valkey ? "message" : "last_error");
+            throw ClusterClient.failure(
+                    source.server() + " could not migrate slots to " + target.server(),
+                    reason + (reason.contains("NOAUTH") ? "; set masterauth at " + source.server() : ""));
         }
     }
 
-    /** Waits until a node drives no migration, and cancels them if the move is stopped. Tells whether it has found one. */
-    boolean await(ClusterMember node) {
+    /** Waits until a node runs no migration, canceling them if the move is stopped. Returns whether any was running. */
+    boolean awaitIdle(ClusterMember node) {
         boolean found = false;
         int cancels = 0;
         while (isBusy(node)) {
             found = true;
-            if (pace.isStopped()) {
-                if (++cancels > CANCELS) {
-                    throw MoveException.retryable(node.server() + " does not end its migration");
+            if (throttle.isStopped()) {
+                if (++cancels > MAX_CANCEL_ATTEMPTS) {
+                    throw MoveException.retryable(node.server() + " has not canceled its migration");
                 }
-                // It may be too late for that.
-                cluster.attempt(
+                // Ignore errors: the migration may already be too far along to cancel.
+                cluster.send(
                         node.server(),
-                        Cluster.words(
-                                command(node).equals(VALKEY)
+                        ClusterClient.encode(
+                                command(node).equals(VALKEY_COMMAND)
                                         ? "CLUSTER CANCELSLOTMIGRATIONS"
                                         : "CLUSTER MIGRATION CANCEL ALL"));
             }
-            pace.nap();
+            throttle.sleepOneInterval();
         }
         return found;
     }
 
     private boolean isBusy(ClusterMember node) {
         List<Map<String, Value>> tasks = tasks(node);
-        if (command(node).equals(REDIS)
+        if (command(node).equals(REDIS_COMMAND)
                 && !tasks.isEmpty()
                 && field(tasks.get(0), "state").equals("failed")) {
             // A target would retry for ever, and a source would refuse CLUSTER SETSLOT.
-            cluster.ask(node.server(), "CLUSTER MIGRATION CANCEL ID " + field(tasks.get(0), "id"));
+            cluster.execute(node.server(), "CLUSTER MIGRATION CANCEL ID " + field(tasks.get(0), "id"));
         }
-        return tasks.stream().anyMatch(task -> isDriven(task) && !ENDS.contains(field(task, "state")));
+        return tasks.stream().anyMatch(task -> isDriven(task) && !FINAL_STATES.contains(field(task, "state")));
     }
 
     /** Returns whether the node that reports a task drives it. Valkey writes the operation in upper case. */
@@ -168,8 +174,8 @@ final class AtomicMigration {
         if (command(node).isEmpty()) {
             return List.of();
         }
-        return Cluster.list(cluster.ask(node.server(), statusCommand(command(node)))).stream()
-                .map(Cluster::map)
+        return ClusterClient.list(cluster.execute(node.server(), statusCommand(command(node)))).stream()
+                .map(ClusterClient::map)
                 .toList();
     }
 

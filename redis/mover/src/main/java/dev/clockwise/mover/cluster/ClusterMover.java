@@ -6,8 +6,8 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.node.Backoff;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,86 +19,94 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a cluster to a goal. Each round reads all nodes, and does the next thing that is missing. So a round may fail or be
- * killed anywhere, and a failover needs no rule of its own. For one use. Only {@link #stop} is thread-safe.
+ * Reshards a Redis Cluster until it matches a {@link SlotGoal}. Each round takes a snapshot of all nodes and performs
+ * the next missing step, so the mover can be interrupted at any point and needs no special handling for failovers.
+ * Single-use; only {@link #stop} is thread-safe.
  */
 public final class ClusterMover {
-    /** Hears of a move, on the thread that runs it. */
+    /** Receives progress on the thread that runs the move. */
     public interface Listener {
-        /** So much has moved in all. */
-        void moved(int slots, long keys);
+        /** Called with the total number of slots and keys moved so far. */
+        void onProgress(int slots, long keys);
 
-        /** Something that the operator should know, in one line. */
-        void note(String line);
+        /** Called with a one-line message for the operator. */
+        void onNotice(String message);
     }
 
-    /** How a move has ended. */
-    public enum End {
+    public enum Status {
         MOVED,
         CANCELLED,
         FAILED
     }
 
     /**
-     * What a move has done.
+     * The result of a move.
      *
-     * @param keys as counted just before they moved
-     * @param problem why it has failed; null otherwise
+     * @param keys the number of keys, counted just before they moved
+     * @param problem why the move failed, or null
      */
     public record Result(
-            End end,
+            Status status,
             int slots,
             long keys,
-            Duration took,
+            Duration duration,
             @Nullable String problem) {}
 
     /** The maximum is low because a failover hides the moved keys of an open slot until the next round. */
     private static final Backoff ROUND_BACKOFF = Backoff.ofMillis(25, 400);
 
-    private final Cluster cluster;
+    private final ClusterClient cluster;
     private final Listener listener;
-    private final Pace pace;
-    private final KeyMigration byKey;
+    private final SlotMoveThrottle throttle;
+    private final KeyMigration keyMigration;
     private final AtomicMigration atomic;
-    private final Membership membership;
-    private final OtherMovers others;
-    private final boolean cancels;
-    private final Set<String> noted = new HashSet<>();
+    private final ClusterMembership membership;
+    private final ClusterMoveLock otherMovers;
+    private final boolean cancelOnly;
+    private final Set<String> reportedNotices = new HashSet<>();
 
     private SlotGoal goal;
 
-    /** Where a mover that cancels is looked for. */
-    private List<String> watched = List.of();
+    /** The servers that are checked for a {@code move --cancel} process. */
+    private List<String> cancelWatchServers = List.of();
 
-    private boolean alone;
+    private boolean exclusive;
     private int idleRounds;
 
     private ClusterMover(
-            Cluster cluster, SlotGoal goal, Throttle throttle, long bytesPerKey, Listener listener, boolean cancels) {
+            ClusterClient cluster,
+            SlotGoal goal,
+            Throttle limits,
+            long bytesPerKey,
+            Listener listener,
+            boolean cancelOnly) {
         this.cluster = cluster;
         this.goal = goal;
         this.listener = listener;
-        this.cancels = cancels;
-        others = new OtherMovers(cluster, cancels);
-        pace = new Pace(
+        this.cancelOnly = cancelOnly;
+        otherMovers = new ClusterMoveLock(cluster, cancelOnly);
+        throttle = new SlotMoveThrottle(
                 cluster.clock(),
-                throttle,
+                limits,
                 bytesPerKey,
-                () -> others.at(watched).stream().anyMatch(OtherMovers.Client::cancels),
-                listener::moved);
-        byKey = new KeyMigration(cluster, pace);
-        atomic = new AtomicMigration(cluster, pace);
-        membership = new Membership(cluster);
+                () -> otherMovers.findOthers(cancelWatchServers).stream().anyMatch(ClusterMoveLock.Client::cancels),
+                listener::onProgress);
+        keyMigration = new KeyMigration(cluster, throttle);
+        atomic = new AtomicMigration(cluster, throttle);
+        membership = new ClusterMembership(cluster);
     }
 
-    /** A mover towards a goal. Of the throttle it takes the rates, and counts bytes by the mean size of a key. */
-    public static ClusterMover towards(
-            SlotGoal goal, Cluster cluster, Throttle throttle, long bytesPerKey, Listener listener) {
-        return new ClusterMover(cluster, goal, throttle, bytesPerKey, listener, false);
+    /** Creates a mover. A byte rate limit is converted to a key rate with {@code bytesPerKey}. */
+    public static ClusterMover forGoal(
+            SlotGoal goal, ClusterClient cluster, Throttle limits, long bytesPerKey, Listener listener) {
+        return new ClusterMover(cluster, goal, limits, bytesPerKey, listener, false);
     }
 
-    /** A mover that only ends another mover and the servers' own migrations, and closes open slots. {@code last} tells it of failovers. */
-    public static ClusterMover cancelling(@Nullable SlotGoal last, Cluster cluster, Listener listener) {
+    /**
+     * Creates a mover that only stops other movers, cancels atomic migrations and closes open slots. The {@code last}
+     * goal, if any, identifies promoted replicas.
+     */
+    public static ClusterMover forCancel(@Nullable SlotGoal last, ClusterClient cluster, Listener listener) {
         SlotGoal none = new SlotGoal("", List.of(), List.of(), Map.of(), List.of(), List.of());
         ClusterMover mover = new ClusterMover(cluster, last == null ? none : last, Throttle.DEFAULT, 0, listener, true);
         mover.stop();
@@ -106,133 +114,141 @@ public final class ClusterMover {
     }
 
     /**
-     * Makes sure that no other mover runs. A mover that cancels waits for the other in {@link #run} instead.
+     * Ensures that no other mover is running. A canceling mover instead waits for the other one in {@link #run}.
      *
-     * @param force disconnect the other
-     * @throws MoveException if one runs
+     * @param force whether to disconnect other movers
+     * @throws MoveException if another mover is running
      */
-    public void claim(ClusterSnapshot now, boolean force) {
+    public void claim(ClusterSnapshot snapshot, boolean force) {
         if (force) {
-            others.disconnect(others.at(now.owners()));
+            otherMovers.disconnect(otherMovers.findOthers(snapshot.owners()));
         }
-        if (!cancels) {
-            requireAlone(now);
+        if (!cancelOnly) {
+            requireNoOtherMover(snapshot);
         }
     }
 
-    private void requireAlone(ClusterSnapshot now) {
-        List<OtherMovers.Client> found = others.at(now.owners());
-        if (!cancels && found.stream().anyMatch(OtherMovers.Client::cancels)) {
+    private void requireNoOtherMover(ClusterSnapshot snapshot) {
+        List<ClusterMoveLock.Client> found = otherMovers.findOthers(snapshot.owners());
+        if (!cancelOnly && found.stream().anyMatch(ClusterMoveLock.Client::cancels)) {
             stop();
         } else if (!found.isEmpty()) {
-            String line =
-                    "another move of this cluster runs, from " + found.get(0).address()
-                            + ": wait for it, or end it with --cancel" + " (and --force if its machine is down)";
-            throw cancels ? MoveException.retryable(line) : new MoveException(line);
+            String message = "another move of this cluster is running, from "
+                    + found.get(0).address()
+                    + ": wait for it, or stop it with --cancel (and --force if its machine is down)";
+            throw cancelOnly ? MoveException.retryable(message) : new MoveException(message);
         }
-        alone = true;
+        exclusive = true;
     }
 
-    /** Ends the move behind the slot that is open. What has moved stays. */
+    /** Stops the move after the current slot. Slots that have moved stay on their new owners. */
     public void stop() {
-        pace.stop();
+        throttle.stop();
     }
 
     /** Runs until the goal is reached, the move is stopped, or nothing has moved for 90 s. */
     public Result run() {
         long start = cluster.clock().nanoTime();
-        Patience patience = new Patience(start);
+        StallDetector stallDetector = new StallDetector(start);
         while (true) {
-            long workBefore = pace.slots() + pace.keys();
-            String problem = "the nodes do not carry out what they accept";
+            long workBefore = throttle.slots() + throttle.keys();
+            String error = "the nodes accept the migration commands but make no progress";
             try {
-                Optional<End> end = round();
-                if (end.isPresent()) {
-                    return result(end.get(), start, null);
+                Optional<Status> status = runRound();
+                if (status.isPresent()) {
+                    return result(status.get(), start, null);
                 }
             } catch (MoveException e) {
-                problem = String.valueOf(e.getMessage());
+                error = String.valueOf(e.getMessage());
                 if (!e.isRetryable()) {
-                    return result(End.FAILED, start, problem);
+                    return result(Status.FAILED, start, error);
                 }
-                alone = false;
+                exclusive = false;
             }
-            idleRounds = pace.slots() + pace.keys() == workBefore ? idleRounds + 1 : 0;
+            idleRounds = throttle.slots() + throttle.keys() == workBefore ? idleRounds + 1 : 0;
             if (idleRounds > 0) {
                 cluster.clock().sleep(ROUND_BACKOFF.delay(idleRounds));
             }
-            patience.afterRound(cluster.clock().nanoTime(), pace.slots() + pace.keys(), pace.wasStopped());
-            if (patience.isOver()) {
-                return result(End.FAILED, start, problem);
+            stallDetector.afterRound(
+                    cluster.clock().nanoTime(), throttle.slots() + throttle.keys(), throttle.wasStopped());
+            if (stallDetector.hasTimedOut()) {
+                return result(Status.FAILED, start, error);
             }
-            if (patience.isTried()) {
-                note("waiting: " + problem);
+            if (stallDetector.shouldWarn()) {
+                noticeOnce("waiting: " + error);
             }
         }
     }
 
-    private Result result(End end, long start, @Nullable String problem) {
+    private Result result(Status status, long start, @Nullable String error) {
         return new Result(
-                end, pace.slots(), pace.keys(), Duration.ofNanos(cluster.clock().nanoTime() - start), problem);
+                status,
+                throttle.slots(),
+                throttle.keys(),
+                Duration.ofNanos(cluster.clock().nanoTime() - start),
+                error);
     }
 
-    private Optional<End> round() {
-        ClusterSnapshot now = cluster.read(goal.servers());
-        if (!now.problems().isEmpty()) {
-            throw MoveException.retryable(now.problems().get(0));
+    private Optional<Status> runRound() {
+        ClusterSnapshot snapshot = cluster.snapshot(goal.servers());
+        if (!snapshot.problems().isEmpty()) {
+            throw MoveException.retryable(snapshot.problems().get(0));
         }
-        goal = goal.withReplicasIn(now);
-        watched = now.owners().subList(0, 1);
-        if (!alone) {
-            requireAlone(now);
+        goal = goal.withReplicasIn(snapshot);
+        cancelWatchServers = snapshot.owners().subList(0, 1);
+        if (!exclusive) {
+            requireNoOtherMover(snapshot);
         }
-        if (!now.open().isEmpty()) {
-            note("closing the open slot " + now.open().get(0));
-            byKey.mend(now.open().get(0), now, goal);
-            idleRounds = now.open().size() > 1 ? 0 : idleRounds; // one of many open slots is progress
-        } else if (now.primaries().stream().noneMatch(atomic::await)) {
-            return pace.isStopped() ? Optional.of(End.CANCELLED) : advance(now);
+        if (!snapshot.openSlots().isEmpty()) {
+            noticeOnce("closing the open slot " + snapshot.openSlots().get(0));
+            keyMigration.closeOpenSlot(snapshot.openSlots().get(0), snapshot, goal);
+            idleRounds = snapshot.openSlots().size() > 1
+                    ? 0
+                    : idleRounds; // closing one of many open slots counts as progress
+        } else if (snapshot.primaries().stream().noneMatch(atomic::awaitIdle)) {
+            return throttle.isStopped() ? Optional.of(Status.CANCELLED) : advance(snapshot);
         }
         return Optional.empty();
     }
 
-    private Optional<End> advance(ClusterSnapshot now) {
-        List<String> joining = goal.joining(now);
-        List<SlotTransfer> transfers = goal.transfers(now);
-        List<String> leaving = goal.leaving(now);
+    private Optional<Status> advance(ClusterSnapshot snapshot) {
+        List<String> joining = goal.joining(snapshot);
+        List<SlotTransfer> transfers = goal.transfers(snapshot);
+        List<String> leaving = goal.leaving(snapshot);
         if (!joining.isEmpty()) {
-            note(joining.get(0) + " joins the cluster");
-            membership.join(joining.get(0), now);
+            noticeOnce(joining.get(0) + " joins the cluster");
+            membership.join(joining.get(0), snapshot);
         } else if (!transfers.isEmpty()) {
-            transfer(transfers.get(0), now);
-        } else if (!now.disagreeing().isEmpty()) {
-            throw MoveException.retryable(Wording.list(now.disagreeing(), 3) + " must yet learn the new owners");
+            transfer(transfers.get(0), snapshot);
+        } else if (!snapshot.disagreeing().isEmpty()) {
+            throw MoveException.retryable(
+                    Formatting.list(snapshot.disagreeing(), 3) + " have not seen the new slot owners yet");
         } else if (!leaving.isEmpty()) {
-            note(leaving.get(0) + " leaves the cluster");
-            membership.leave(leaving.get(0), now);
+            noticeOnce(leaving.get(0) + " leaves the cluster");
+            membership.leave(leaving.get(0), snapshot);
         } else {
-            return Optional.of(End.MOVED);
+            return Optional.of(Status.MOVED);
         }
         return Optional.empty();
     }
 
-    private void transfer(SlotTransfer transfer, ClusterSnapshot now) {
-        ClusterMember source = now.owner(transfer.slots().get(0));
-        ClusterMember target = now.member(transfer.target())
+    private void transfer(SlotTransfer transfer, ClusterSnapshot snapshot) {
+        ClusterMember source = snapshot.owner(transfer.slots().get(0));
+        ClusterMember target = snapshot.member(transfer.target())
                 .filter(ClusterMember::isPrimary)
                 .orElseThrow(() -> MoveException.retryable(
-                        transfer.target() + " shall get slots, but is no primary that answers"));
+                        transfer.target() + " should receive slots, but is not a reachable primary"));
         if (!"ok".equals(cluster.info(target.server(), "CLUSTER INFO").text("cluster_state"))) {
             throw MoveException.retryable(target.server() + " reports that the cluster is down");
         }
         copyFunctions(source, target);
         if (atomic.isPossible(source, target)) {
-            note("the servers move ranges of slots themselves");
-            atomic.move(source, target, transfer.slots(), this::note);
+            noticeOnce("moving slot ranges with atomic migration");
+            atomic.move(source, target, transfer.slots(), this::noticeOnce);
         } else {
-            note("moving slot by slot, with MIGRATE");
+            noticeOnce("moving slot by slot, with MIGRATE");
             try {
-                byKey.move(source, target, transfer.slots());
+                keyMigration.move(source, target, transfer.slots());
             } catch (MoveException e) {
                 if (!e.isRetryable()) {
                     closeOpenSlots();
@@ -245,12 +261,12 @@ public final class ClusterMover {
     /** Tries to leave no slot open after a failure that ends the move. */
     private void closeOpenSlots() {
         try {
-            ClusterSnapshot now = cluster.read(goal.servers());
-            if (now.problems().isEmpty()) {
-                now.open().forEach(slot -> byKey.mend(slot, now, goal));
+            ClusterSnapshot snapshot = cluster.snapshot(goal.servers());
+            if (snapshot.problems().isEmpty()) {
+                snapshot.openSlots().forEach(slot -> keyMigration.closeOpenSlot(slot, snapshot, goal));
             }
         } catch (MoveException e) {
-            note("a slot may remain open: " + e.getMessage());
+            noticeOnce("a slot may remain open: " + e.getMessage());
         }
     }
 
@@ -259,28 +275,28 @@ public final class ClusterMover {
         Map<String, Value> missing = libraries(source);
         missing.keySet().removeAll(libraries(target).keySet());
         missing.values()
-                .forEach(code -> Cluster.checked(
+                .forEach(code -> ClusterClient.throwIfError(
                         target.server(),
                         "FUNCTION LOAD",
-                        cluster.attempt(target.server(), Words.command("FUNCTION", "LOAD", code))));
+                        cluster.send(target.server(), RespConversions.command("FUNCTION", "LOAD", code))));
     }
 
     private Map<String, Value> libraries(ClusterMember node) {
-        Value reply = cluster.attempt(node.server(), Cluster.words("FUNCTION LIST WITHCODE"));
+        Value reply = cluster.send(node.server(), ClusterClient.encode("FUNCTION LIST WITHCODE"));
         if (!reply.toString().startsWith("ERR unknown command")) {
-            Cluster.checked(node.server(), "FUNCTION LIST", reply);
+            ClusterClient.throwIfError(node.server(), "FUNCTION LIST", reply);
         }
         Map<String, Value> libraries = new TreeMap<>();
-        for (Value library : Cluster.list(reply)) {
-            Map<String, Value> fields = Cluster.map(library);
+        for (Value library : ClusterClient.list(reply)) {
+            Map<String, Value> fields = ClusterClient.map(library);
             libraries.put(String.valueOf(fields.get("library_name")), requireNonNull(fields.get("library_code")));
         }
         return libraries;
     }
 
-    private void note(String line) {
-        if (noted.add(line)) {
-            listener.note(line);
+    private void noticeOnce(String message) {
+        if (reportedNotices.add(message)) {
+            listener.onNotice(message);
         }
     }
 }

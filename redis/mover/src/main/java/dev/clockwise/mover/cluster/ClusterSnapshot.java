@@ -21,36 +21,40 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What all nodes of a cluster say at about one time. A slot belongs to the node that claims it for itself. Immutable. */
+/**
+ * The views of all nodes of a cluster at about the same time. A slot's owner is the node that claims it in its own
+ * view. Immutable.
+ */
 public final class ClusterSnapshot {
     private final List<ClusterMember> members;
-    private final Map<String, ClusterView> answers;
-    private final Map<String, String> silent;
+    private final Map<String, ClusterView> viewsByServer;
+    private final Map<String, String> errors;
     private final List<ClusterView> views;
     private final @Nullable ClusterMember[] owners = new ClusterMember[ClusterView.SLOTS];
     private final Set<String> problems = new LinkedHashSet<>();
 
-    /** {@code answers} and {@code silent} have the view of each server that was asked, or why there is none. */
-    ClusterSnapshot(List<ClusterMember> members, Map<String, ClusterView> answers, Map<String, String> silent) {
+    /** Creates a snapshot. Each queried server appears in either {@code viewsByServer} or {@code errors}. */
+    ClusterSnapshot(List<ClusterMember> members, Map<String, ClusterView> viewsByServer, Map<String, String> errors) {
         this.members = members;
-        this.answers = answers;
-        this.silent = silent;
+        this.viewsByServer = viewsByServer;
+        this.errors = errors;
         List<ClusterView> found = new ArrayList<>();
-        List<ClusterMember> unheard = new ArrayList<>();
+        List<ClusterMember> unresponsive = new ArrayList<>();
         for (ClusterMember member : members) {
-            ClusterView view = answers.get(member.server());
+            ClusterView view = viewsByServer.get(member.server());
             if (view != null && view.self().id().equals(member.id())) {
                 found.add(view);
                 claim(view.self());
             } else {
-                unheard.add(member);
+                unresponsive.add(member);
             }
         }
-        for (ClusterMember member : unheard) {
-            // A node that imports a slot does not hear of its new owner. So its view may still name a replaced primary.
+        for (ClusterMember member : unresponsive) {
+            // A node that is importing a slot ignores gossip about its owner, so its view may still list a replaced
+            // primary.
             if (slotsOf(member)
                     .anyMatch(slot -> owners[slot] == null || owner(slot).epoch() <= member.epoch())) {
-                problems.add(member.server() + " owns slots, and cannot be asked: " + whySilent(member.server()));
+                problems.add(member.server() + " owns slots but cannot be queried: " + errorOf(member.server()));
                 claim(member);
             }
         }
@@ -58,7 +62,7 @@ public final class ClusterSnapshot {
         views = List.copyOf(found);
         List<Integer> uncovered = slots(slot -> owners[slot] == null);
         if (!uncovered.isEmpty()) {
-            problems.add("no node claims the slots " + SlotTransfer.text(uncovered));
+            problems.add("no node claims the slots " + SlotTransfer.format(uncovered));
         }
     }
 
@@ -76,23 +80,23 @@ public final class ClusterSnapshot {
         return member.slots().stream().flatMapToInt(range -> IntStream.rangeClosed(range.first(), range.last()));
     }
 
-    private static List<Integer> slots(IntPredicate chosen) {
-        return IntStream.range(0, ClusterView.SLOTS).filter(chosen).boxed().toList();
+    private static List<Integer> slots(IntPredicate filter) {
+        return IntStream.range(0, ClusterView.SLOTS).filter(filter).boxed().toList();
     }
 
-    /** Why not each slot has exactly one owner that answers. */
+    /** Returns the reasons why some slots do not have exactly one reachable owner. */
     public List<String> problems() {
         return List.copyOf(problems);
     }
 
-    /** The slots that no node claims, or only one that does not answer. */
+    /** Returns the slots that no reachable node claims. */
     public List<Integer> uncovered() {
         Set<String> serving = primaries().stream().map(ClusterMember::id).collect(Collectors.toSet());
         return slots(
                 slot -> owners[slot] == null || !serving.contains(owner(slot).id()));
     }
 
-    /** The servers that name another owner for some slot than the one that claims it. */
+    /** Returns the servers whose view of slot ownership differs from the owners' own claims. */
     public List<String> disagreeing() {
         return views.stream()
                 .filter(view -> !agrees(view))
@@ -108,18 +112,18 @@ public final class ClusterSnapshot {
                 .isEmpty();
     }
 
-    /** The slots that some primary migrates or imports key by key, in order. */
-    public List<Integer> open() {
+    /** Returns the slots in the MIGRATING or IMPORTING state, in ascending order. */
+    public List<Integer> openSlots() {
         return views.stream()
                 .filter(view -> view.self().isPrimary())
-                .flatMap(view -> view.open().stream())
+                .flatMap(view -> view.openSlots().stream())
                 .map(ClusterView.OpenSlot::slot)
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    /** The servers that own slots. */
+    /** Returns the servers that own slots. */
     public List<String> owners() {
         return primaries().stream()
                 .filter(primary -> primary.slotCount() > 0)
@@ -127,9 +131,9 @@ public final class ClusterSnapshot {
                 .toList();
     }
 
-    /** The replicas of a primary that answer. */
+    /** Returns the reachable replicas of a primary. */
     public List<String> replicasOf(String server) {
-        String id = answerOf(server).map(view -> view.self().id()).orElse("-");
+        String id = viewOf(server).map(view -> view.self().id()).orElse("-");
         return views.stream()
                 .map(ClusterView::self)
                 .filter(member -> member.primaryId().equals(id))
@@ -137,12 +141,12 @@ public final class ClusterSnapshot {
                 .toList();
     }
 
-    /** The views of the members that answer. */
+    /** Returns the views of the reachable members. */
     List<ClusterView> views() {
         return views;
     }
 
-    /** The primaries that answer, as each describes itself. */
+    /** Returns the reachable primaries, each according to its own view. */
     List<ClusterMember> primaries() {
         return views.stream()
                 .map(ClusterView::self)
@@ -150,29 +154,29 @@ public final class ClusterSnapshot {
                 .toList();
     }
 
-    /** The owner of a slot that has one. */
+    /** Returns the owner of a slot, which must have one. */
     ClusterMember owner(int slot) {
         return requireNonNull(owners[slot]);
     }
 
-    /** The view of a server that was asked and has answered. It need not be a member. */
-    Optional<ClusterView> answerOf(String server) {
-        return Optional.ofNullable(answers.get(server))
+    /** Returns the view of a queried server, which need not be a member. */
+    Optional<ClusterView> viewOf(String server) {
+        return Optional.ofNullable(viewsByServer.get(server))
                 .or(() -> views.stream()
                         .filter(view -> view.self().server().equals(server))
                         .findFirst());
     }
 
-    String whySilent(String server) {
-        return silent.getOrDefault(server, server + " has failed, or another server has its address");
+    String errorOf(String server) {
+        return errors.getOrDefault(server, server + " has failed, or another server has its address");
     }
 
-    /** The member that answers at an address, which may be spelled in another way than the cluster does. */
+    /** Returns the member at an address, even if the cluster lists it under another address. */
     Optional<ClusterMember> member(String server) {
-        return answerOf(server).flatMap(view -> withId(view.self().id()));
+        return viewOf(server).flatMap(view -> withId(view.self().id()));
     }
 
-    /** The member with an id, as it describes itself. */
+    /** Returns the member with an id, according to its own view. */
     Optional<ClusterMember> withId(String id) {
         return views.stream()
                 .map(ClusterView::self)
@@ -180,14 +184,17 @@ public final class ClusterSnapshot {
                 .findFirst();
     }
 
-    /** Whether a server that has answered knows a member other than itself. */
+    /** Returns whether a view lists any other member of this cluster. */
     boolean knowsMembers(ClusterView view) {
         return members.stream()
                 .anyMatch(member -> !member.id().equals(view.self().id())
                         && view.withId(member.id()).isPresent());
     }
 
-    /** The primaries with their slots, and without addresses. Those that own slots have weight 1, the others 0. */
+    /**
+     * Returns a topology of the primaries and their slots, without addresses. A primary has weight 1, or 0 if it has no
+     * slots.
+     */
     Topology topology() {
         return Topology.of(
                 SlotTableRule.REDIS_CLUSTER,

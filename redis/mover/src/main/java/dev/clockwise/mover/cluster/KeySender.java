@@ -6,7 +6,7 @@ import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class KeySender {
     private static final long MAX_TIMEOUT_MILLIS = 10_000;
 
-    private final Cluster cluster;
+    private final ClusterClient cluster;
     private final ClusterMember source;
     private final ClusterMember target;
     private final KeySizeLimit limit;
@@ -29,12 +29,13 @@ final class KeySender {
 
     private boolean probed;
 
-    KeySender(Cluster cluster, ClusterMember source, ClusterMember target) {
+    KeySender(ClusterClient cluster, ClusterMember source, ClusterMember target) {
         this.cluster = cluster;
         this.source = source;
         this.target = target;
         limit = KeySizeLimit.of(cluster, target.server());
-        // A source blocks while its target is silent. The cluster must not take it for dead meanwhile.
+        // MIGRATE blocks the source while it waits for the target, and must time out before the cluster declares the
+        // source failed.
         String nodeTimeout =
                 cluster.setting(source.server(), "cluster-node-timeout").orElse("15000");
         timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, Long.parseLong(nodeTimeout) / 2);
@@ -43,7 +44,7 @@ final class KeySender {
         ClusterView view = cluster.address()
                 .parseView(
                         source.server(),
-                        cluster.ask(source.server(), "CLUSTER NODES").toString(),
+                        cluster.execute(source.server(), "CLUSTER NODES").toString(),
                         EndpointType.IP);
         host = cluster.peerHost(
                 view.withId(target.id()).filter(ClusterMember::hasAddress).orElse(target));
@@ -58,9 +59,10 @@ final class KeySender {
                 .map(tls -> List.of(tls.equals("yes") ? "tls-port" : "port"))
                 .orElse(List.of("tls-port", "port"));
         List<String> announced =
-                Cluster.list(cluster.attempt(target.server(), Cluster.words("CLUSTER SHARDS"))).stream()
-                        .flatMap(shard -> Stream.ofNullable(Cluster.map(shard).get("nodes")))
-                        .flatMap(nodes -> Cluster.list(nodes).stream().map(Cluster::map))
+                ClusterClient.list(cluster.send(target.server(), ClusterClient.encode("CLUSTER SHARDS"))).stream()
+                        .flatMap(shard ->
+                                Stream.ofNullable(ClusterClient.map(shard).get("nodes")))
+                        .flatMap(nodes -> ClusterClient.list(nodes).stream().map(ClusterClient::map))
                         .filter(node -> target.id().equals(String.valueOf(node.get("id"))))
                         .flatMap(node ->
                                 fields.stream().filter(node::containsKey).map(field -> String.valueOf(node.get(field))))
@@ -69,8 +71,9 @@ final class KeySender {
     }
 
     /**
-     * Throws unless the target would accept these keys, whose slot must be closed. A target that does not import the slot
-     * reads the whole {@code RESTORE} and checks the login and its rights, but then answers {@code MOVED} and stores nothing.
+     * Dry-runs a migration while the slot is still closed, and throws if the target would reject the keys. The target
+     * reads the whole {@code RESTORE} and checks credentials and permissions, but then answers {@code MOVED} and stores
+     * nothing.
      */
     void probe(Database database, List<SizedKey> keys) {
         for (SizedKey key :
@@ -86,7 +89,10 @@ final class KeySender {
         }
     }
 
-    /** Moves keys of an open slot. A large key goes alone: if it broke the connection, its batch would stay on both nodes. */
+    /**
+     * Moves keys of an open slot. A large key is sent alone, because if it broke the connection, the rest of its batch
+     * would remain on both nodes.
+     */
     void send(Database database, List<SizedKey> keys) {
         keys.stream().filter(this::isLarge).forEach(key -> sendBatch(database, List.of(key)));
         List<SizedKey> small = keys.stream().filter(key -> !isLarge(key)).toList();
@@ -101,7 +107,8 @@ final class KeySender {
     }
 
     private void sendBatch(Database database, List<SizedKey> keys) {
-        // A command that waits at a stopped source may run after its failover. Without REPLACE it overwrites nothing.
+        // Try without REPLACE first: a command queued on a paused source may run after a failover, and must not
+        // overwrite newer data.
         Value reply = migrate(database, keys);
         check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, "REPLACE") : reply, keys.get(0), true);
     }
@@ -111,7 +118,7 @@ final class KeySender {
             String failure =
                     "MIGRATE from " + source.server() + " to " + host + ":" + ports.get(0) + " fails (" + reply + "): ";
             // Throws a retryable failure if the target is down, so that the key is not blamed for that.
-            cluster.ask(target.server(), "CLUSTER INFO");
+            cluster.execute(target.server(), "CLUSTER INFO");
             if (!isLarge(key)) {
                 throw MoveException.retryable(
                         failure + "the source must reach that port, with TLS if tls-cluster is set");
@@ -120,14 +127,14 @@ final class KeySender {
             String tooLarge = failure + limit.describe(key.name().toString(), key.bytes());
             throw slotIsOpen && !limit.known() ? MoveException.retryable(tooLarge) : new MoveException(tooLarge);
         }
-        Cluster.checked(source.server(), "MIGRATE to " + target.server(), reply);
+        ClusterClient.throwIfError(source.server(), "MIGRATE to " + target.server(), reply);
     }
 
     private Value migrate(Database database, List<SizedKey> keys, String... options) {
-        int replySeconds = isLarge(keys.get(0)) ? Cluster.MAX_REPLY_SECONDS : Cluster.REPLY_SECONDS;
+        int replySeconds = isLarge(keys.get(0)) ? ClusterClient.MAX_REPLY_SECONDS : ClusterClient.REPLY_TIMEOUT_SECONDS;
         for (int i = 0; ; i++) {
             byte[][] command = command(ports.get(i), database, keys, options);
-            Value reply = database.selected(() -> cluster.attempt(source.server(), command, replySeconds));
+            Value reply = database.whileSelected(() -> cluster.send(source.server(), command, replySeconds));
             if (reply.toString().matches("(?s)OK|ERR Target instance replied.*")) {
                 ports = List.of(ports.get(i));
             }
@@ -143,8 +150,8 @@ final class KeySender {
                 ? List.of()
                 : List.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password());
         List<Value> names = keys.stream().map(SizedKey::name).toList();
-        // The empty key stands for KEYS.
-        return Words.command(
+        // MIGRATE requires an empty key argument when the KEYS option is used.
+        return RespConversions.command(
                 "MIGRATE", host, port, "", database.index(), timeoutMillis, List.of(options), login, "KEYS", names);
     }
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.cluster;
 
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -13,7 +13,7 @@ record KeySizeLimit(String target, String setting, long bytes, boolean known) {
     static final long MIN_BYTES = 1 << 20;
     static final long DEFAULT_BYTES = 512 << 20;
 
-    static KeySizeLimit of(Cluster cluster, String target) {
+    static KeySizeLimit of(ClusterClient cluster, String target) {
         return Stream.of("proto-max-bulk-len", "client-query-buffer-limit")
                 .flatMap(name -> cluster.setting(target, name).stream()
                         .map(value -> new KeySizeLimit(target, name, Long.parseLong(value), true)))
@@ -22,8 +22,9 @@ record KeySizeLimit(String target, String setting, long bytes, boolean known) {
     }
 
     String describe(String key, long keyBytes) {
-        return "the key " + Wording.quoted(key) + " takes " + Wording.bytes(keyBytes) + " of memory and may exceed "
-                + setting + " at " + target + " (" + (known ? Wording.bytes(bytes) : "CONFIG GET is forbidden")
+        return "the key " + Formatting.quoted(key) + " takes " + Formatting.bytes(keyBytes)
+                + " of memory and may exceed "
+                + setting + " at " + target + " (" + (known ? Formatting.bytes(bytes) : "CONFIG GET is forbidden")
                 + "): raise that limit, or shrink the key";
     }
 }

@@ -17,141 +17,146 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where a move of slots began, and where it shall end. A shard is named by the server that was its primary at the start, and
- * keeps that name after a failover. Immutable.
+ * The initial and target slot assignment of a cluster move. A shard is identified by the address of its primary at the
+ * start of the move, even after a failover. Immutable.
  *
- * @param words the options that asked for it
+ * @param options the command-line options that requested the move
  * @param before the shard of each slot at the start
- * @param wanted the shard of each slot at the end
+ * @param target the shard of each slot at the end
  * @param replicas the other servers of each shard
- * @param joiners the servers that become primaries first
- * @param leavers the servers that leave the cluster last
+ * @param joiners the servers that join as primaries before any slot moves
+ * @param leavers the servers that leave the cluster after all slots have moved
  */
 public record SlotGoal(
-        String words,
+        String options,
         List<String> before,
-        List<String> wanted,
+        List<String> target,
         Map<String, List<String>> replicas,
         List<String> joiners,
         List<String> leavers) {
 
-    /** The {@link #words} of a goal that undoes another. */
+    /** The {@link #options} of a goal that reverses another. */
     public static final String REVERSE = "--reverse";
 
-    /** The goal of a change. The snapshot has no problems, and has asked the servers of the change. */
-    public static SlotGoal of(WeightChange change, ClusterSnapshot now) {
+    /** Returns the goal for a change. The snapshot must have no problems and must include the change's servers. */
+    public static SlotGoal of(WeightChange change, ClusterSnapshot snapshot) {
         UnaryOperator<String> ids =
-                server -> now.member(server).map(ClusterMember::server).orElse(server);
-        Topology before = now.topology();
+                server -> snapshot.member(server).map(ClusterMember::server).orElse(server);
+        Topology before = snapshot.topology();
         List<String> joiners = change.added().keySet().stream()
                 .map(ids)
-                .filter(server -> !Membership.isPrimary(server, now))
+                .filter(server -> !ClusterMembership.isPrimary(server, snapshot))
                 .toList();
         return of(
-                change.words(),
-                now,
+                change.toOptions(),
+                snapshot,
                 SlotTransfer.table(change.applyTo(before, ids)),
                 joiners,
                 change.removed().stream().map(ids).toList());
     }
 
     private static SlotGoal of(
-            String words, ClusterSnapshot now, List<String> wanted, List<String> joiners, List<String> leavers) {
+            String options, ClusterSnapshot snapshot, List<String> target, List<String> joiners, List<String> leavers) {
         Map<String, List<String>> replicas = new TreeMap<>();
-        Stream.concat(now.primaries().stream().map(ClusterMember::server), joiners.stream())
+        Stream.concat(snapshot.primaries().stream().map(ClusterMember::server), joiners.stream())
                 .forEach(shard -> replicas.put(shard, List.of()));
-        return new SlotGoal(words, SlotTransfer.table(now.topology()), wanted, replicas, joiners, leavers)
-                .withReplicasIn(now);
+        return new SlotGoal(options, SlotTransfer.table(snapshot.topology()), target, replicas, joiners, leavers)
+                .withReplicasIn(snapshot);
     }
 
-    /** The goal that undoes this one, which must {@link #fits fit}. Nodes that have left return, and those that have joined leave. */
-    public SlotGoal reversed(ClusterSnapshot now) {
-        List<String> back = current(before, now);
-        List<String> returning = back.stream()
+    /**
+     * Returns the goal that reverses this one, which must {@link #matches match} the snapshot. Removed nodes rejoin,
+     * and added nodes leave.
+     */
+    public SlotGoal reversed(ClusterSnapshot snapshot) {
+        List<String> original = resolvePrimaries(before, snapshot);
+        List<String> returning = original.stream()
                 .distinct()
-                .filter(server -> !Membership.isPrimary(server, now))
+                .filter(server -> !ClusterMembership.isPrimary(server, snapshot))
                 .toList();
         return of(
                 REVERSE,
-                now,
-                back,
+                snapshot,
+                original,
                 returning,
                 joiners.stream().filter(server -> !before.contains(server)).toList());
     }
 
-    /** Whether each slot is where it was or where it is wanted. Otherwise somebody else has changed the cluster. */
-    public boolean fits(ClusterSnapshot now) {
-        List<String> first = current(before, now);
-        List<String> last = current(wanted, now);
+    /**
+     * Returns whether every slot is on its initial or target shard. If not, the cluster was changed by something else.
+     */
+    public boolean matches(ClusterSnapshot snapshot) {
+        List<String> first = resolvePrimaries(before, snapshot);
+        List<String> last = resolvePrimaries(target, snapshot);
         return IntStream.range(0, ClusterView.SLOTS)
-                .allMatch(slot -> first.get(slot).equals(now.owner(slot).server())
-                        || last.get(slot).equals(now.owner(slot).server()));
+                .allMatch(slot -> first.get(slot).equals(snapshot.owner(slot).server())
+                        || last.get(slot).equals(snapshot.owner(slot).server()));
     }
 
-    /** The slots that have yet to move. */
-    public List<SlotTransfer> transfers(ClusterSnapshot now) {
+    /** Returns the remaining slot transfers. */
+    public List<SlotTransfer> transfers(ClusterSnapshot snapshot) {
         return SlotTransfer.between(
                 IntStream.range(0, ClusterView.SLOTS)
-                        .mapToObj(slot -> now.owner(slot).server())
+                        .mapToObj(slot -> snapshot.owner(slot).server())
                         .toList(),
-                current(wanted, now));
+                resolvePrimaries(target, snapshot));
     }
 
-    /** The servers that have yet to join. */
-    public List<String> joining(ClusterSnapshot now) {
+    /** Returns the servers that have not joined yet. */
+    public List<String> joining(ClusterSnapshot snapshot) {
         return joiners.stream()
-                .filter(shard -> !Membership.isPrimary(primary(shard, now), now))
+                .filter(shard -> !ClusterMembership.isPrimary(primary(shard, snapshot), snapshot))
                 .toList();
     }
 
-    /** The servers that have yet to leave. */
-    public List<String> leaving(ClusterSnapshot now) {
+    /** Returns the servers that have not left yet. */
+    public List<String> leaving(ClusterSnapshot snapshot) {
         return leavers.stream()
-                .filter(server -> Membership.isKnown(server, now))
+                .filter(server -> ClusterMembership.isKnown(server, snapshot))
                 .toList();
     }
 
-    /** The servers that a snapshot must ask, although they may be no members. */
+    /** Returns the servers that a snapshot must query even if they are not members. */
     public List<String> servers() {
         return Stream.concat(joiners.stream(), leavers.stream()).toList();
     }
 
-    /** This goal, which also knows the replicas that its shards have now. */
-    SlotGoal withReplicasIn(ClusterSnapshot now) {
+    /** Returns a copy that also records the shards' current replicas. */
+    SlotGoal withReplicasIn(ClusterSnapshot snapshot) {
         Map<String, List<String>> all = new TreeMap<>();
         replicas.forEach((shard, known) -> all.put(
                 shard,
-                Stream.concat(known.stream(), now.replicasOf(primary(shard, now)).stream())
+                Stream.concat(known.stream(), snapshot.replicasOf(primary(shard, snapshot)).stream())
                         .filter(server -> !replicas.containsKey(server) && !joiners.contains(server))
                         .distinct()
                         .toList()));
-        return new SlotGoal(words, before, wanted, all, joiners, leavers);
+        return new SlotGoal(options, before, target, all, joiners, leavers);
     }
 
-    /** The server that is the primary of a shard now; its name if it has none. */
-    String primary(String shard, ClusterSnapshot now) {
+    /** Returns the current primary of a shard, or the shard's name if it has none. */
+    String primary(String shard, ClusterSnapshot snapshot) {
         return Stream.concat(Stream.of(shard), replicas.getOrDefault(shard, List.of()).stream())
-                .flatMap(server -> now.member(server).stream())
+                .flatMap(server -> snapshot.member(server).stream())
                 .filter(ClusterMember::isPrimary)
                 .min(Comparator.comparing(primary -> primary.slots().isEmpty()))
                 .map(ClusterMember::server)
                 .orElse(shard);
     }
 
-    private List<String> current(List<String> table, ClusterSnapshot now) {
+    private List<String> resolvePrimaries(List<String> table, ClusterSnapshot snapshot) {
         Map<String, String> primaries = new HashMap<>();
         return table.stream()
-                .map(shard -> primaries.computeIfAbsent(shard, name -> primary(name, now)))
+                .map(shard -> primaries.computeIfAbsent(shard, name -> primary(name, snapshot)))
                 .toList();
     }
 
-    /** The goal as lines of text, without a login. */
+    /** Serializes the goal as lines of text, without credentials. */
     public List<String> lines() {
-        List<String> lines = new ArrayList<>(List.of("goal " + words));
+        List<String> lines = new ArrayList<>(List.of("goal " + options));
         List<String> none = Collections.nCopies(ClusterView.SLOTS, "");
         SlotTransfer.between(none, before)
                 .forEach(owned -> lines.add(line("before " + owned.target(), owned.ranges())));
-        SlotTransfer.between(none, wanted)
+        SlotTransfer.between(none, target)
                 .forEach(owned -> lines.add(line("wanted " + owned.target(), owned.ranges())));
         replicas.forEach((shard, others) -> lines.add(line("shard " + shard, others)));
         joiners.forEach(server -> lines.add("join " + server));
@@ -163,7 +168,7 @@ public record SlotGoal(
         return (start + " " + String.join(" ", rest)).strip();
     }
 
-    /** Reads {@link #lines}. It is empty if they are damaged. */
+    /** Parses the output of {@link #lines}, or returns empty if it is malformed. */
     public static Optional<SlotGoal> parse(List<String> lines) {
         try {
             Map<String, List<String>> replicas = new TreeMap<>();
@@ -175,8 +180,8 @@ public record SlotGoal(
                     replicas,
                     rows(lines, "join").stream().map(row -> row.get(0)).toList(),
                     rows(lines, "leave").stream().map(row -> row.get(0)).toList());
-            return Optional.of(goal).filter(read -> !read.before.contains("") && !read.wanted.contains(""));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return Optional.of(goal).filter(parsed -> !parsed.before.contains("") && !parsed.target.contains(""));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty();
         }
     }

@@ -2,7 +2,7 @@ package dev.clockwise.mover.cluster;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The slots that one primary gives to another.
+ * The slots that move from one primary to another.
  *
- * @param source the server that owns them
- * @param target the server that shall own them
- * @param slots in rising order
+ * @param source the current owner
+ * @param target the new owner
+ * @param slots the slots in ascending order
  */
 public record SlotTransfer(String source, String target, List<Integer> slots) {
 
-    /** What differs between two topologies of the slots of a cluster. */
+    /** Returns the transfers that turn one cluster topology into another. */
     public static List<SlotTransfer> between(Topology before, Topology after) {
         return between(table(before), table(after));
     }
 
-    /** The same for two tables, which have the owner of each slot. */
+    /** Returns the transfers between two tables of slot owners. */
     static List<SlotTransfer> between(List<String> before, List<String> after) {
         Map<List<String>, List<Integer>> pairs = new LinkedHashMap<>();
         for (int slot = 0; slot < ClusterView.SLOTS; slot++) {
@@ -38,7 +38,7 @@ public record SlotTransfer(String source, String target, List<Integer> slots) {
                 .toList();
     }
 
-    /** The id of the owner of each slot; {@code none} where no node claims it. */
+    /** Returns the owner id of each slot, or {@code none} for an unassigned slot. */
     static List<String> table(Topology topology) {
         String[] owners = new String[ClusterView.SLOTS];
         Arrays.fill(owners, "none");
@@ -46,12 +46,12 @@ public record SlotTransfer(String source, String target, List<Integer> slots) {
         return List.of(owners);
     }
 
-    /** How many slots these have in all. */
+    /** Returns the total number of slots. */
     public static int count(List<SlotTransfer> transfers) {
         return transfers.stream().mapToInt(transfer -> transfer.slots().size()).sum();
     }
 
-    /** Each run of the slots, as {@code 0-99} or {@code 100-100}. */
+    /** Returns the contiguous ranges, such as {@code 0-99} and {@code 100-100}. */
     public List<String> ranges() {
         return ranges(slots);
     }
@@ -68,9 +68,9 @@ public record SlotTransfer(String source, String target, List<Integer> slots) {
         return ranges;
     }
 
-    /** Slots in rising order, for people. */
-    public static String text(List<Integer> slots) {
-        return Wording.list(
+    /** Formats ascending slots for display. */
+    public static String format(List<Integer> slots) {
+        return Formatting.list(
                 ranges(slots).stream()
                         .map(range -> range.replaceFirst("^(\\d+)-\\1$", "$1"))
                         .toList(),

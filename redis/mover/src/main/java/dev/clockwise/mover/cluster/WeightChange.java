@@ -3,7 +3,7 @@ package dev.clockwise.mover.cluster;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.planner.Planner;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,24 +15,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A change of a cluster as a command names it. A cluster stores no weights, so the same change gives the same shares at any
- * time: also when it is done in part, or whole.
+ * A change to a cluster's primaries and weights, as given on the command line. Redis Cluster stores no weights, so the
+ * change is idempotent: it yields the same shares whether none, part or all of it has been applied.
  *
- * @param added the servers that join, as {@code HOST:PORT}, with their weights
- * @param removed the servers that leave
- * @param weights of other primaries; each that owns slots and is not named has weight 1
+ * @param added the joining servers, as {@code HOST:PORT}, with their weights
+ * @param removed the leaving servers
+ * @param weights the weights of other primaries; an unlisted primary with slots has weight 1
  */
 public record WeightChange(Map<String, BigDecimal> added, List<String> removed, Map<String, BigDecimal> weights) {
 
-    /** All servers that it names. */
+    /** Returns all servers that the change mentions. */
     public List<String> servers() {
         return Stream.of(added.keySet(), removed, weights.keySet())
                 .flatMap(Collection::stream)
                 .toList();
     }
 
-    /** The change as options, in one order. */
-    public String words() {
+    /** Returns the change as command-line options in canonical order. */
+    public String toOptions() {
         return Stream.of(
                         added.entrySet().stream().map(entry -> "--add " + entry),
                         removed.stream().map(server -> "--remove " + server),
@@ -42,15 +42,15 @@ public record WeightChange(Map<String, BigDecimal> added, List<String> removed, 
     }
 
     /**
-     * The topology with the right shares that is the fewest slots away.
+     * Returns the topology with the requested shares that moves the fewest slots.
      *
-     * @throws IllegalArgumentException if the change does not fit these nodes
+     * @throws IllegalArgumentException if the change is invalid for these nodes
      */
     public Topology applyTo(Topology before) {
         return applyTo(before, UnaryOperator.identity());
     }
 
-    /** The same, where {@code ids} gives the id of the node at each server. */
+    /** Like {@link #applyTo(Topology)}, with {@code ids} mapping each server address to its node id. */
     Topology applyTo(Topology before, UnaryOperator<String> ids) {
         List<String> named = servers().stream().map(ids).toList();
         for (String id : named) {
@@ -66,8 +66,8 @@ public record WeightChange(Map<String, BigDecimal> added, List<String> removed, 
             if (nodes.computeIfPresent(ids.apply(server), (id, node) -> node.withWeight(weight)) == null
                     && weight.signum() > 0) {
                 throw new IllegalArgumentException(
-                        "--weight names " + server + ", which is no primary of the cluster: name one of "
-                                + Wording.list(List.copyOf(nodes.keySet()), 5) + ", or write --add " + server + "="
+                        "--weight names " + server + ", which is not a primary of the cluster: name one of "
+                                + Formatting.list(List.copyOf(nodes.keySet()), 5) + ", or write --add " + server + "="
                                 + weight.toPlainString() + "; nothing was changed");
             }
         });

@@ -1,10 +1,11 @@
 /**
- * Moves slots between the primaries of a Redis Cluster. Start at {@link dev.clockwise.mover.cluster.ClusterMover}.
+ * Moves slots between the primaries of a Redis Cluster. The entry point is
+ * {@link dev.clockwise.mover.cluster.ClusterMover}, and all calls block.
  *
- * <p>{@code Cluster} has the connections, and reads a {@code ClusterSnapshot}. A {@code WeightChange} gives a {@code SlotGoal}, whose
- * difference to a snapshot is a list of {@code SlotTransfer}. {@code SlotPreflight} checks it. {@code KeyMigration} and
- * {@code AtomicMigration} carry a transfer out, at the {@code Pace} of the move. {@code Membership} lets nodes join and leave, and
- * {@code OtherMovers} keeps two movers apart. All calls block.
+ * <p>{@code ClusterClient} reads a {@code ClusterSnapshot}. A {@code WeightChange} yields a {@code SlotGoal}, and its
+ * difference from a snapshot is a list of {@code SlotTransfer}s. {@code SlotPreflight} checks them, and
+ * {@code KeyMigration} or {@code AtomicMigration} executes them. {@code ClusterMembership} adds and removes nodes, and
+ * {@code ClusterMoveLock} prevents concurrent moves.
  */
 @NullMarked
 package dev.clockwise.mover.cluster;

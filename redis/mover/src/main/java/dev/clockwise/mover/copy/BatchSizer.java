@@ -1,79 +1,85 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Steps.done;
+import static dev.clockwise.mover.copy.AsyncLoops.done;
 
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /**
- * Sizes one kind of batch at one server. A PING behind a batch waits as a client would. If it takes too much longer than a
- * PING alone, the batches shrink. Else they grow.
+ * Adapts the batch size so that copying adds little latency for a server's clients. A PING pipelined after a batch
+ * waits as long as a client would. Batches shrink if that PING exceeds the idle latency by more than the allowed delay,
+ * and grow otherwise.
  *
- * <p>The size is the work in microseconds of a usual server. It has a lower limit, so a move also ends on a busy machine.
+ * <p>The size is the estimated server time in microseconds. It has a lower bound, so that a move also finishes on a
+ * busy server.
  */
 final class BatchSizer {
-    private static final int MEASURE_EACH = 8;
-    private static final int ALONE_EACH = 64;
-    private static final double SHRINK = 0.9;
-    private static final double GROW = 1.1;
-    private static final int RANGE = 3;
-    private static final int MOST_MICROS = 3_000;
+    private static final int MEASURE_EVERY_BATCHES = 8;
+    private static final int BASELINE_EVERY_BATCHES = 64;
+    private static final double SHRINK_FACTOR = 0.9;
+    private static final double GROW_FACTOR = 1.1;
+    private static final int MAX_GROWTH_FACTOR = 3;
+    private static final int MAX_MICROS = 3_000;
 
-    private final Nodes nodes;
-    private final Server server;
+    private final NodeClientFactory nodes;
+    private final CopyConnection server;
     private final long delayNanos;
-    private final int usual;
-    private final int least;
+    private final int initialMicros;
+    private final int minMicros;
 
-    private double size;
-    private double aloneNanos = Double.MAX_VALUE;
+    private double sizeMicros;
+    private double baselineNanos = Double.MAX_VALUE;
     private long batches;
 
-    BatchSizer(Nodes nodes, Server server, Throttle throttle) {
+    BatchSizer(NodeClientFactory nodes, CopyConnection server, Throttle throttle) {
         this.nodes = nodes;
         this.server = server;
         this.delayNanos = throttle.delay().toNanos();
-        this.usual = micros(throttle);
-        this.least = usual / 2;
+        this.initialMicros = micros(throttle);
+        this.minMicros = initialMicros / 2;
 
-        this.size = usual;
+        this.sizeMicros = initialMicros;
     }
 
     static int micros(Throttle throttle) {
-        return (int) Math.max(RANGE, Math.min(MOST_MICROS, throttle.delay().toNanos() / 1000));
+        return (int) Math.max(
+                MAX_GROWTH_FACTOR, Math.min(MAX_MICROS, throttle.delay().toNanos() / 1000));
     }
 
-    /** Sends a batch of the present size. The result is that of the batch. */
-    <T> CompletableFuture<T> spend(IntFunction<CompletableFuture<T>> batch) {
+    /** Runs a batch of the current size and returns its result. */
+    <T> CompletableFuture<T> runBatch(IntFunction<CompletableFuture<T>> batch) {
         batches++;
-        if (batches % MEASURE_EACH != 0) {
+        if (batches % MEASURE_EVERY_BATCHES != 0) {
             return batch.apply(size());
         }
-        CompletableFuture<Void> ready =
-                batches % ALONE_EACH == MEASURE_EACH ? ping().thenAccept(this::tookAlone) : done();
-        return ready.thenCompose(now -> batch.apply(size()).thenCombine(ping(), (result, nanos) -> {
-            tookBehindBatch(nanos);
+        CompletableFuture<Void> ready = batches % BASELINE_EVERY_BATCHES == MEASURE_EVERY_BATCHES
+                ? ping().thenAccept(this::recordBaseline)
+                : done();
+        return ready.thenCompose(ignored -> batch.apply(size()).thenCombine(ping(), (result, nanos) -> {
+            recordBatchLatency(nanos);
             return result;
         }));
     }
 
     private CompletableFuture<Long> ping() {
-        long begun = nodes.nanoTime();
-        return server.ask("PING").thenApply(pong -> nodes.nanoTime() - begun);
+        long startNanos = nodes.nanoTime();
+        return server.execute("PING").thenApply(pong -> nodes.nanoTime() - startNanos);
     }
 
-    /** One slow PING must not excuse long batches. So this measure rises slowly. */
-    void tookAlone(long nanos) {
-        aloneNanos = Math.min((double) nanos, 2 * aloneNanos + 1);
+    /**
+     * Records the idle latency. It can at most double per sample, so that one slow PING does not permit long batches.
+     */
+    void recordBaseline(long nanos) {
+        baselineNanos = Math.min((double) nanos, 2 * baselineNanos + 1);
     }
 
-    void tookBehindBatch(long nanos) {
-        size *= nanos - aloneNanos > delayNanos ? SHRINK : GROW;
-        size = Math.max(least, Math.min(size, Math.min(MOST_MICROS, usual * RANGE)));
+    void recordBatchLatency(long nanos) {
+        sizeMicros *= nanos - baselineNanos > delayNanos ? SHRINK_FACTOR : GROW_FACTOR;
+        sizeMicros = Math.max(minMicros, Math.min(sizeMicros, Math.min(MAX_MICROS, initialMicros * MAX_GROWTH_FACTOR)));
     }
 
     int size() {
-        return (int) size;
+        return (int) sizeMicros;
     }
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Steps.repeatWhile;
+import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import java.time.Duration;
@@ -12,68 +12,70 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A key that blocks its server if one command copies it. So it is copied in pieces, if that loses nothing.
+ * A key that would block its server if it were copied with one command. It is copied in chunks if its type allows that.
  *
- * @param key its name
- * @param type as {@code TYPE} reports it
- * @param elements its fields, members or entries; 0 for a string
- * @param bytes about so much memory it takes
- * @param whole whether pieces would lose something; then one command copies it, and all clients of both servers wait
+ * @param key the key name
+ * @param type the type as {@code TYPE} reports it
+ * @param elements the number of fields, members or entries; 0 for a string
+ * @param bytes the approximate memory usage
+ * @param whole whether chunking would lose data, so that the key must be copied with one command that blocks both
+ *     servers
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody changes or compares the array
+@SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
 public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
     /** A key with more elements is big. */
-    public static final int ELEMENTS = 2_000;
+    public static final int THRESHOLD_ELEMENTS = 2_000;
 
     /** A key with more bytes is big. */
-    public static final int BYTES = 256 * 1024;
+    public static final int THRESHOLD_BYTES = 256 * 1024;
 
     /** The DUMP of a larger key may take longer than a connection waits for a reply. */
-    private static final int MOST_WHOLE_BYTES = 128 << 20;
+    private static final int MAX_WHOLE_BYTES = 128 << 20;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
 
     /** DUMP and RESTORE together took 6 to 36 ns for each byte of memory, with arrays, streams and vector sets. */
     private static final long NANOS_PER_WHOLE_BYTE = 40;
 
-    /** A key of which only the type reports whether it is copied whole. */
+    /** Creates a big key that is copied whole only if its type cannot be read in chunks. */
     public BigKey(byte[] key, String type, long elements, long bytes) {
-        this(key, type, elements, bytes, !Pieces.canRead(type));
+        this(key, type, elements, bytes, !ChunkReader.canRead(type));
     }
 
-    /** The big ones among some keys of a server. It reads no values, and keeps to the default budget. */
-    public static CompletableFuture<List<BigKey>> among(AsyncNodeClient line, List<byte[]> keys) {
-        Deque<Key> rest = new ArrayDeque<>(keys.stream().map(Key::new).toList());
+    /** Returns the big keys among the given keys, without reading values and in batches of the default size. */
+    public static CompletableFuture<List<BigKey>> findAmong(AsyncNodeClient client, List<byte[]> keys) {
+        Deque<Key> remaining = new ArrayDeque<>(keys.stream().map(Key::new).toList());
         List<BigKey> big = new ArrayList<>();
-        Server server = new Server(line, new Halt());
+        CopyConnection server = new CopyConnection(client, new AbortSignal());
         int micros = BatchSizer.micros(Throttle.DEFAULT);
         return repeatWhile(
-                        () -> !rest.isEmpty(),
-                        () -> Reading.sizes(server, Reading.first(rest, Reading.keysIn(micros)), micros)
+                        () -> !remaining.isEmpty(),
+                        () -> KeySnapshot.readSizes(
+                                        server, KeySnapshot.first(remaining, KeySnapshot.maxKeysFor(micros)), micros)
                                 .thenAccept(readings -> readings.forEach(reading -> {
-                                    rest.remove();
+                                    remaining.remove();
                                     if (reading.big() != null) {
                                         big.add(reading.big());
                                     }
                                 })))
-                .thenApply(over -> big);
+                .thenApply(ignored -> big);
     }
 
-    /** About so long its copy takes on a fast network. */
+    /** Returns the estimated copy time on a fast network. */
     public Duration copyTime() {
-        return Copied.estimate(1, bytes)
+        return CopyProgress.estimate(1, bytes)
                 .plusNanos(elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0));
     }
 
-    /** Why it cannot be copied at all. */
-    public Optional<String> refusal() {
-        return whole && bytes > MOST_WHOLE_BYTES
+    /** Returns an error message if the key is too large to be copied. */
+    public Optional<String> sizeError() {
+        return whole && bytes > MAX_WHOLE_BYTES
                 ? Optional.of("the key \"" + name() + "\" has " + bytes + " bytes, and this " + type
-                        + " can only be copied whole; the limit is " + MOST_WHOLE_BYTES + ": split or delete it")
+                        + " can only be copied whole; the limit is " + MAX_WHOLE_BYTES + ": split or delete it")
                 : Optional.empty();
     }
 
-    /** Its name for people: one short line. */
+    /** Returns the key name, escaped and truncated for display. */
     public String name() {
         return new Key(key).toString();
     }

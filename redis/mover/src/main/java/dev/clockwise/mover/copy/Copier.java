@@ -1,13 +1,13 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Steps.done;
-import static dev.clockwise.mover.copy.Steps.repeatWhile;
-import static dev.clockwise.mover.copy.Steps.sideBySide;
+import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.mover.copy.AsyncLoops.done;
+import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fleet.MovingKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,310 +25,329 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a copy of each moving key at its new server, while clients write at the old one.
+ * Copies each moving key to its target and keeps the copy current while clients write to the source.
  *
- * <p>Call {@link #copy}, {@link #compare} and {@link #catchUp}. If keys are {@link #restless}, pause their writes and call
- * {@link #copyBig}. Then hold all writes and call {@link #finish}. Any thread may call, but only one step may run at a time.
+ * <p>Call {@link #copy}, {@link #compare} and {@link #catchUp}. If there are {@linkplain #dirtyBigKeys dirty big keys},
+ * pause their writes and call {@link #copyBig}. Then hold all writes and call {@link #finish}. Any thread may call
+ * these steps, but only one may run at a time.
  *
- * <p>Steps fail with {@link MoveException}. After a failure the copier sends nothing more. It never connects again: a new attempt
- * needs a new copier, and must first kill the connections of this one.
+ * <p>Steps fail with {@link MoveException}, after which the copier sends nothing more. It never reconnects: a new
+ * attempt needs a new copier, and must first kill this one's connections.
  */
 public final class Copier implements AutoCloseable {
-    /** The last copy should not take longer. */
-    private static final long SHORT_NANOS = 5_000_000;
+    /** The target duration of the final copy, during which clients are held. */
+    private static final long TARGET_FINAL_COPY_NANOS = 5_000_000;
 
-    /** Big keys that need no more time together are copied in the hold, without a pause of their own. */
-    private static final long BIG_IN_HOLD_NANOS = 10_000_000;
+    /** Big keys whose total copy time is below this are copied during the hold, without a separate write pause. */
+    private static final long MAX_BIG_COPY_IN_HOLD_NANOS = 10_000_000;
 
-    /** So few keys are one batch. Another round would gain nothing. */
-    private static final int FEW = 32;
+    /** Catch-up stops when the dirty keys fit in one batch. */
+    private static final int SINGLE_BATCH_KEYS = 32;
 
-    private static final int NAMES_FROM_SOURCE = 125;
+    private static final int SOURCE_SAMPLE_KEYS = 125;
     private static final int ROUNDS_PER_DOUBLING = 3;
-    private static final int MOST_DOUBLINGS = 7;
-    private static final int HURRY_MICROS = 2_000;
-    private static final int TRIES_IN_PAUSE = 10;
-    private static final long MOMENT_NANOS = 20_000_000;
+    private static final int MAX_DOUBLINGS = 7;
+    private static final int MAX_BATCH_MICROS = 2_000;
+    private static final int MAX_PAUSED_ATTEMPTS = 10;
+    private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-    /** So many unexpected keys at a target are enough to show a fault. */
-    private static final int MOST_UNEXPECTED = 1_000;
+    /** Limits the unexpected target keys that are kept for verification. */
+    private static final int MAX_UNEXPECTED = 1_000;
 
-    private final Nodes nodes;
+    private final NodeClientFactory nodes;
     private final MovingKeys moving;
     private final Throttle throttle;
-    private final Halt halt = new Halt();
-    private final RateLimiter pace;
-    private final Map<String, Source> sources = new LinkedHashMap<>();
-    private final Map<String, Target> targets = new LinkedHashMap<>();
-    private long begun;
-    private long reported;
-    private long nanosPerKey = Copied.estimate(1, 0).toNanos();
-    private long doubtedStreams;
+    private final AbortSignal abortSignal = new AbortSignal();
+    private final CopyRateLimiter rateLimiter;
+    private final Map<String, CopySource> sources = new LinkedHashMap<>();
+    private final Map<String, CopyTarget> targets = new LinkedHashMap<>();
+    private long startNanos;
+    private long lastReportNanos;
+    private long nanosPerKey = CopyProgress.estimate(1, 0).toNanos();
+    private long recheckedStreams;
 
-    /** The rounds without gain that the last catch-up needed. */
-    private int lastVainRounds;
+    /** The number of rounds without progress in the last catch-up. */
+    private int lastStalledRounds;
 
-    private volatile Copied progress = new Copied(0, 0, 0, 0, Duration.ZERO, Duration.ZERO, 0);
-    private volatile List<BigKey> restless = List.of();
-    private volatile Duration lastCopyTime = Duration.ZERO;
+    private volatile CopyProgress progress = new CopyProgress(0, 0, 0, 0, Duration.ZERO, Duration.ZERO, 0);
+    private volatile List<BigKey> dirtyBigKeys = List.of();
+    private volatile Duration finalCopyEstimate = Duration.ZERO;
 
     /**
-     * A copier that has not connected yet. Names of keys take at most half of the heap.
+     * Creates a copier without connecting. Key names use at most half of the heap.
      *
-     * @param sources a node for each server that may give keys
-     * @param targets a node for each server that may receive keys; they hold no moving keys yet
+     * @param sources one node for each server that may lose keys
+     * @param targets one node for each server that may receive keys; they must not have any moving keys yet
      */
-    public Copier(Nodes nodes, MovingKeys moving, List<Node> sources, List<Node> targets, Throttle throttle) {
+    public Copier(
+            NodeClientFactory nodes, MovingKeys moving, List<Node> sources, List<Node> targets, Throttle throttle) {
         this(nodes, moving, sources, targets, throttle, Runtime.getRuntime().maxMemory() / 2);
     }
 
-    Copier(Nodes nodes, MovingKeys moving, List<Node> sources, List<Node> targets, Throttle throttle, long memory) {
+    Copier(
+            NodeClientFactory nodes,
+            MovingKeys moving,
+            List<Node> sources,
+            List<Node> targets,
+            Throttle throttle,
+            long memory) {
         this.nodes = nodes;
         this.moving = moving;
         this.throttle = throttle;
-        this.pace = new RateLimiter(nodes, throttle);
-        long perList = memory / 2 / Math.max(1, sources.size());
-        Source.Shared shared =
-                new Source.Shared(nodes, moving, this.targets, throttle, pace, halt, perList, this::progressed);
-        targets.forEach(node -> this.targets.put(MovingKeys.server(node), new Target(nodes, node, halt)));
-        sources.forEach(node -> this.sources.put(MovingKeys.server(node), new Source(shared, node)));
+        this.rateLimiter = new CopyRateLimiter(nodes, throttle);
+        long memoryPerSet = memory / 2 / Math.max(1, sources.size());
+        CopySource.Shared shared = new CopySource.Shared(
+                nodes, moving, this.targets, throttle, rateLimiter, abortSignal, memoryPerSet, this::onProgress);
+        targets.forEach(node -> this.targets.put(MovingKeys.server(node), new CopyTarget(nodes, node, abortSignal)));
+        sources.forEach(node -> this.sources.put(MovingKeys.server(node), new CopySource(shared, node)));
     }
 
-    /** M4: begins to track, and copies each key once. Big keys come last. */
+    /** Starts tracking writes and copies each key once, big keys last (rule M4). */
     public CompletableFuture<Void> copy() {
-        return step(() -> atSources(Source::open)
+        return runStep(() -> forEachSource(CopySource::open)
                 .thenCompose(open -> {
-                    boolean caches = sources.values().stream().allMatch(Source::isCache);
-                    return sideBySide(targets.values(), target -> target.watch(nodes, caches));
+                    boolean caches = sources.values().stream().allMatch(CopySource::isCache);
+                    return concurrently(targets.values(), target -> target.watch(nodes, caches));
                 })
                 .thenCompose(watching -> {
-                    begun = nodes.nanoTime();
-                    reported = begun;
-                    return keepingListsShort(Source::copyAll);
+                    startNanos = nodes.nanoTime();
+                    lastReportNanos = startNanos;
+                    return runWhileDraining(CopySource::copyAll);
                 })
                 .thenCompose(
-                        small -> keepingListsShort(source -> source.bigKeys().copyCalm()))
-                .thenRun(pace::lift)
+                        small -> runWhileDraining(source -> source.bigKeys().copyWithinAttemptLimit()))
+                .thenRun(rateLimiter::disable)
                 .thenCompose(big -> checkTargets()));
     }
 
-    /** Long work at all sources. A source that has finished looks after its list until the others have. */
-    private CompletableFuture<Void> keepingListsShort(Function<Source, CompletableFuture<Void>> work) {
-        Set<Source> working = new LinkedHashSet<>(sources.values());
-        return atSources(source -> work.apply(source).thenCompose(over -> {
+    /**
+     * Runs a long task on all sources. A source that finishes early keeps its dirty keys within the memory limit until
+     * the others finish.
+     */
+    private CompletableFuture<Void> runWhileDraining(Function<CopySource, CompletableFuture<Void>> work) {
+        Set<CopySource> working = new LinkedHashSet<>(sources.values());
+        return forEachSource(source -> work.apply(source).thenCompose(ignored -> {
             working.remove(source);
             return repeatWhile(() -> !working.isEmpty(), () -> {
-                halt.check();
-                return source.shortenList().thenCompose(shortened -> nodes.pause(SHORT_NANOS));
+                abortSignal.throwIfAborted();
+                return source.copyDirtyIfNearLimit().thenCompose(drained -> nodes.delay(TARGET_FINAL_COPY_NANOS));
             });
         }));
     }
 
     /**
-     * Copies changed keys in rounds, until the rest fits into a short hold. If the list stops shrinking, batches grow beyond
-     * the budget and a longer hold is accepted. If that does not help either, it fails.
+     * Copies dirty keys in rounds until the remainder fits in a short hold. If their number stops falling, batches grow
+     * beyond the latency budget and a longer hold is accepted. Fails if that does not help either.
      */
     public CompletableFuture<Void> catchUp() {
         return catchUp(0);
     }
 
-    /** The same for a pause. It starts with the batches and the length of hold at which the last catch-up ended. */
+    /** Like {@link #catchUp()}, but starts with the batch size and hold length that the last catch-up reached. */
     public CompletableFuture<Void> catchUpAgain() {
-        return catchUp(lastVainRounds);
+        return catchUp(lastStalledRounds);
     }
 
-    private CompletableFuture<Void> catchUp(int vainRounds) {
-        return step(() -> {
-            doubtedStreams = 0;
-            return atSources(source -> source.completeList().thenAccept(streams -> doubtedStreams += streams))
-                    .thenCompose(complete -> rounds(Long.MAX_VALUE, vainRounds));
+    private CompletableFuture<Void> catchUp(int stalledRounds) {
+        return runStep(() -> {
+            recheckedStreams = 0;
+            return forEachSource(source -> source.syncDirtyKeys().thenAccept(streams -> recheckedStreams += streams))
+                    .thenCompose(complete -> catchUpRound(Long.MAX_VALUE, stalledRounds));
         });
     }
 
-    private CompletableFuture<Void> rounds(long shortestList, int vainRounds) {
-        int doublings = vainRounds / ROUNDS_PER_DOUBLING;
-        if (doublings > MOST_DOUBLINGS) {
-            throw new MoveException("clients change keys faster than they can be copied, and " + waiting()
-                    + " keys still wait: move fewer keys at once, or move when clients write less");
+    private CompletableFuture<Void> catchUpRound(long fewestDirty, int stalledRounds) {
+        int doublings = stalledRounds / ROUNDS_PER_DOUBLING;
+        if (doublings > MAX_DOUBLINGS) {
+            throw new MoveException("clients modify keys faster than they can be copied, and " + dirtyCount()
+                    + " keys remain: move fewer keys at a time, or move when clients write less");
         }
-        hurry(doublings == 0 ? 0 : Math.min(HURRY_MICROS, BatchSizer.micros(throttle) << doublings));
-        long keys = waiting();
+        overrideBatchSize(doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.micros(throttle) << doublings));
+        long keys = dirtyCount();
         long start = nodes.nanoTime();
-        return atSources(Source::copyChanged)
+        return forEachSource(CopySource::copyDirty)
                 .thenCompose(small -> {
-                    if (keys > FEW) {
+                    if (keys > SINGLE_BATCH_KEYS) {
                         nanosPerKey = (nodes.nanoTime() - start) / keys;
                     }
-                    return atSources(source -> source.bigKeys().copyCalm());
+                    return forEachSource(source -> source.bigKeys().copyWithinAttemptLimit());
                 })
-                .thenCompose(big -> atSources(
-                        source -> CompletableFuture.allOf(source.changes().ping(), source.listOverdue(false))))
+                .thenCompose(big -> forEachSource(
+                        source -> CompletableFuture.allOf(source.changes().sync(), source.markExpiredDirty(false))))
                 .thenCompose(complete -> {
-                    long left = waiting();
-                    if (left <= FEW || left * nanosPerKey <= SHORT_NANOS << doublings) {
-                        lastVainRounds = vainRounds;
+                    long remaining = dirtyCount();
+                    if (remaining <= SINGLE_BATCH_KEYS
+                            || remaining * nanosPerKey <= TARGET_FINAL_COPY_NANOS << doublings) {
+                        lastStalledRounds = stalledRounds;
                         return done();
                     }
-                    return left < 0.9 * shortestList ? rounds(left, vainRounds) : rounds(shortestList, vainRounds + 1);
+                    return remaining < 0.9 * fewestDirty
+                            ? catchUpRound(remaining, stalledRounds)
+                            : catchUpRound(fewestDirty, stalledRounds + 1);
                 });
     }
 
-    /** Returns the big keys that were met since the last call. It may be called while a step runs. */
-    public void takeNewBigKeys(Consumer<BigKey> each) {
-        sources.values().forEach(source -> source.bigKeys().takeNew(each));
+    /** Passes the big keys found since the last call to a consumer. May be called while a step is running. */
+    public void takeNewBigKeys(Consumer<BigKey> consumer) {
+        sources.values().forEach(source -> source.bigKeys().drainUnreported(consumer));
     }
 
-    /** The big keys that keep changing, and are too big for the hold. This is their state after the last step. */
-    public List<BigKey> restless() {
-        return restless;
+    /** Returns the big keys that keep changing and would take too long to copy in the hold, as of the last step. */
+    public List<BigKey> dirtyBigKeys() {
+        return dirtyBigKeys;
     }
 
-    /** Copies these big keys and no others. It tries again for a short while, because routers need time to pause them. */
+    /** Copies only the given big keys. Retries briefly, because routers need time to pause their writes. */
     public CompletableFuture<Void> copyBig(List<BigKey> paused) {
-        return step(() -> atSources(source -> {
+        return runStep(() -> forEachSource(source -> {
             Set<Key> keys = paused.stream()
                     .map(BigKey::key)
-                    .filter(source::gives)
+                    .filter(source::isMovingOut)
                     .map(Key::new)
                     .collect(Collectors.toCollection(LinkedHashSet::new));
             return keys.isEmpty()
                     ? done()
-                    : source.completeList().thenCompose(complete -> copyBigAt(source, keys, TRIES_IN_PAUSE));
+                    : source.syncDirtyKeys().thenCompose(complete -> copyBigAt(source, keys, MAX_PAUSED_ATTEMPTS));
         }));
     }
 
-    private CompletableFuture<Void> copyBigAt(Source source, Set<Key> keys, int tries) {
+    private CompletableFuture<Void> copyBigAt(CopySource source, Set<Key> keys, int tries) {
         return source.bigKeys()
                 .copyChanged(keys)
-                .thenCompose(big -> source.completeList())
+                .thenCompose(big -> source.syncDirtyKeys())
                 .thenCompose(complete -> tries == 1
                                 || keys.stream()
-                                        .noneMatch(key -> source.bigKeys().isBig(key) && source.awaitsCopy(key))
+                                        .noneMatch(key -> source.bigKeys().isBig(key) && source.needsCopy(key))
                         ? done()
-                        : nodes.pause(MOMENT_NANOS).thenCompose(later -> copyBigAt(source, keys, tries - 1)));
+                        : nodes.delay(RETRY_DELAY_NANOS).thenCompose(later -> copyBigAt(source, keys, tries - 1)));
     }
 
-    /** Compares while the sources serve: the names of all keys, and the values of a sample. It fails at a difference. */
-    public CompletableFuture<Comparison> compare() {
+    /**
+     * Verifies the names of all keys and the values of a sample, while the sources are serving. Fails on a mismatch.
+     */
+    public CompletableFuture<VerificationResult> compare() {
         AtomicLong counted = new AtomicLong();
         AtomicLong sampled = new AtomicLong();
         List<Key> unexpected = new ArrayList<>();
-        return step(() -> sideBySide(
-                        targets.entrySet(), target -> count(target.getKey(), target.getValue(), counted, unexpected))
-                .thenCompose(over ->
-                        atSources(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
-                .thenApply(same -> new Comparison(keys(), counted.get(), sampled.get())));
+        return runStep(() -> concurrently(
+                        targets.entrySet(),
+                        target -> countAtTarget(target.getKey(), target.getValue(), counted, unexpected))
+                .thenCompose(ignored ->
+                        forEachSource(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
+                .thenApply(same -> new VerificationResult(keys(), counted.get(), sampled.get())));
     }
 
-    /** Ticks the keys at a target off in the ledgers. So the sources need no second scan. */
-    private CompletableFuture<Void> count(String place, Target target, AtomicLong counted, List<Key> unexpected) {
-        Scan scan = new Scan(nodes, target.server(), throttle);
+    /** Scans a target and marks its keys in the sources' ledgers, which avoids a second scan of the sources. */
+    private CompletableFuture<Void> countAtTarget(
+            String targetServer, CopyTarget target, AtomicLong counted, List<Key> unexpected) {
+        KeyScanner scan = new KeyScanner(nodes, target.server(), throttle);
         return repeatWhile(
                 scan::hasMore,
                 () -> scan.next(name -> {
                     String from = moving.fromServer(name);
-                    Source source = sources.get(from);
+                    CopySource source = sources.get(from);
                     if (source != null
-                            && !from.equals(place)
-                            && moving.toServer(name).equals(place)) {
+                            && !from.equals(targetServer)
+                            && moving.toServer(name).equals(targetServer)) {
                         counted.incrementAndGet();
                         Key key = new Key(name);
-                        if (!source.ledger().meet(key) && unexpected.size() < MOST_UNEXPECTED) {
+                        if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED) {
                             unexpected.add(key);
                         }
                     }
                 }));
     }
 
-    private CompletableFuture<Long> compareAt(Source source, List<Key> unexpected) {
+    private CompletableFuture<Long> compareAt(CopySource source, List<Key> unexpected) {
         Set<Key> keys = source.sample().keys();
-        keys.addAll(source.ledger().takeUnmet());
-        unexpected.stream().filter(key -> source.gives(key.bytes())).forEach(keys::add);
-        // Some names come from the source itself. They would show keys that the copier has never seen.
-        Scan scan = source.newScan();
+        keys.addAll(source.ledger().drainUnseen());
+        unexpected.stream().filter(key -> source.isMovingOut(key.bytes())).forEach(keys::add);
+        // Also sample directly from the source, to detect keys that the copier has missed entirely.
+        KeyScanner scan = source.newScan();
         return repeatWhile(
-                        () -> scan.hasMore() && scan.seen() < NAMES_FROM_SOURCE,
+                        () -> scan.hasMore() && scan.seen() < SOURCE_SAMPLE_KEYS,
                         () -> scan.next(name -> {
-                            if (source.gives(name) && !source.bigKeys().isBig(new Key(name))) {
+                            if (source.isMovingOut(name) && !source.bigKeys().isBig(new Key(name))) {
                                 keys.add(new Key(name));
                             }
                         }))
-                .thenCompose(page -> source.copyChanged())
-                .thenCompose(fresh -> new Comparer(source).compare(keys));
+                .thenCompose(page -> source.copyDirty())
+                .thenCompose(fresh -> new CopyVerifier(source).compare(keys));
     }
 
     /**
-     * M7: the last copy, and a comparison of a sample of it. Call it when no client can write a moving key any more.
+     * Copies the remaining dirty keys and verifies a sample (rule M7). Clients must no longer be able to write moving
+     * keys.
      *
-     * @return whether the copy is complete; false if big keys have changed and need a pause first
+     * @return whether the copy is complete; false if big keys have changed and need a write pause first
      */
     public CompletableFuture<Boolean> finish() {
-        return step(() -> {
-            hurry(HURRY_MICROS);
-            sources.values().forEach(Source::sampleAnew);
-            return atSources(source -> CompletableFuture.allOf(source.completeList(), source.listOverdue(true))
-                            .thenCompose(complete -> source.copyChanged()))
-                    .thenCompose(small -> nanosFor(bigWaiting()) > 2 * BIG_IN_HOLD_NANOS
+        return runStep(() -> {
+            overrideBatchSize(MAX_BATCH_MICROS);
+            sources.values().forEach(CopySource::resetSample);
+            return forEachSource(
+                            source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))
+                                    .thenCompose(complete -> source.copyDirty()))
+                    .thenCompose(small -> nanosFor(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());
         });
     }
 
     private CompletableFuture<Boolean> finishBigAndCompare() {
-        return atSources(source -> source.bigKeys().copyAll().thenCompose(big -> {
+        return forEachSource(source -> source.bigKeys().copyAll().thenCompose(big -> {
                     Set<Key> keys = source.sample().keys();
                     keys.removeIf(source.bigKeys()::isBig);
-                    return new Comparer(source).compare(keys);
+                    return new CopyVerifier(source).compare(keys);
                 }))
                 .thenCompose(same -> checkTargets())
-                .thenApply(whole -> bigWaiting().isEmpty());
+                .thenApply(checked -> pendingBigKeys().isEmpty());
     }
 
-    /** About so long {@link #finish} would take after the last step. */
-    public Duration lastCopyTime() {
-        return lastCopyTime;
+    /** Returns the estimated duration of {@link #finish}, as of the last step. */
+    public Duration finalCopyEstimate() {
+        return finalCopyEstimate;
     }
 
-    /** How far the copy has come. */
-    public Copied progress() {
+    public CopyProgress progress() {
         return progress;
     }
 
     /**
-     * All moving keys at a source, after {@link #finish}. They can be deleted without a scan. Empty if their names did not
-     * fit into memory, or if the node is no source.
+     * Returns all moving keys of a source after {@link #finish}, so that they can be deleted without a scan. Empty if
+     * their names did not fit in memory, or if the node is not a source.
      */
     public Optional<List<byte[]>> keysAt(Node source) {
         return Optional.ofNullable(sources.get(MovingKeys.server(source)))
                 .flatMap(found -> found.ledger().all());
     }
 
-    private <T> CompletableFuture<T> step(Supplier<CompletableFuture<T>> work) {
-        return nodes.inLoop(() -> done().thenCompose(now -> work.get()).handle((result, problem) -> {
-            if (problem != null) {
-                halt.because(problem);
+    private <T> CompletableFuture<T> runStep(Supplier<CompletableFuture<T>> work) {
+        return nodes.inLoop(() -> done().thenCompose(ignored -> work.get()).handle((result, error) -> {
+            if (error != null) {
+                abortSignal.abort(error);
             }
-            halt.check();
-            hurry(0);
-            List<BigKey> big = bigWaiting();
-            restless = nanosFor(big) > BIG_IN_HOLD_NANOS ? big : List.of();
-            lastCopyTime = Duration.ofNanos(
-                    (waiting() + doubtedStreams) * nanosPerKey + Math.min(BIG_IN_HOLD_NANOS, nanosFor(big)));
-            report();
+            abortSignal.throwIfAborted();
+            overrideBatchSize(0);
+            List<BigKey> big = pendingBigKeys();
+            dirtyBigKeys = nanosFor(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
+            finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
+                    + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, nanosFor(big)));
+            updateProgress();
             return result;
         }));
     }
 
-    private CompletableFuture<Void> atSources(Function<Source, CompletableFuture<?>> work) {
-        return sideBySide(sources.values(), work);
+    private CompletableFuture<Void> forEachSource(Function<CopySource, CompletableFuture<?>> work) {
+        return concurrently(sources.values(), work);
     }
 
     private CompletableFuture<Void> checkTargets() {
-        return sideBySide(targets.values(), Target::check);
+        return concurrently(targets.values(), CopyTarget::verifyNoDataLoss);
     }
 
-    private void hurry(int micros) {
-        sources.values().forEach(source -> source.hurry(micros));
+    private void overrideBatchSize(int micros) {
+        sources.values().forEach(source -> source.setMinBatchMicros(micros));
     }
 
     private long keys() {
@@ -337,13 +356,13 @@ public final class Copier implements AutoCloseable {
                 .sum();
     }
 
-    private long waiting() {
-        return sources.values().stream().mapToLong(Source::waiting).sum();
+    private long dirtyCount() {
+        return sources.values().stream().mapToLong(CopySource::dirtyCount).sum();
     }
 
-    private List<BigKey> bigWaiting() {
+    private List<BigKey> pendingBigKeys() {
         return sources.values().stream()
-                .flatMap(source -> source.bigKeys().waiting().stream())
+                .flatMap(source -> source.bigKeys().pending().stream())
                 .toList();
     }
 
@@ -351,38 +370,45 @@ public final class Copier implements AutoCloseable {
         return keys.stream().mapToLong(key -> key.copyTime().toNanos()).sum();
     }
 
-    private void progressed() {
-        if (progress.keys() == 0 || nodes.nanoTime() - reported >= 2 * MOMENT_NANOS) {
-            report();
+    private void onProgress() {
+        if (progress.keys() == 0 || nodes.nanoTime() - lastReportNanos >= 2 * RETRY_DELAY_NANOS) {
+            updateProgress();
         }
     }
 
-    /** The slowest scan decides the time left. Changed and big keys may need several copies, so their part is less sure. */
-    private void report() {
-        reported = nodes.nanoTime();
-        List<BigKey> big = bigWaiting();
-        long unread = sources.values().stream().mapToLong(Source::unread).sum();
-        double restOfScan =
-                sources.values().stream().mapToDouble(Source::restOfScan).max().orElse(0);
-        long scan = Math.max((long) ((reported - begun) * restOfScan), pace.nanos(unread, 0));
+    /**
+     * Estimates the remaining time from the slowest scan. Dirty and big keys widen the range, because they may need
+     * several copies.
+     */
+    private void updateProgress() {
+        lastReportNanos = nodes.nanoTime();
+        List<BigKey> big = pendingBigKeys();
+        long unread = sources.values().stream().mapToLong(CopySource::unread).sum();
+        double remainingScanRatio = sources.values().stream()
+                .mapToDouble(CopySource::remainingScanRatio)
+                .max()
+                .orElse(0);
+        long scan = Math.max(
+                (long) ((lastReportNanos - startNanos) * remainingScanRatio), rateLimiter.minNanosFor(unread, 0));
         long rest = Math.max(
-                waiting() * nanosPerKey + nanosFor(big),
-                pace.nanos(waiting(), big.stream().mapToLong(BigKey::bytes).sum()));
-        progress = new Copied(
+                dirtyCount() * nanosPerKey + nanosFor(big),
+                rateLimiter.minNanosFor(
+                        dirtyCount(), big.stream().mapToLong(BigKey::bytes).sum()));
+        progress = new CopyProgress(
                 keys(),
-                sources.values().stream().mapToLong(Source::bytes).sum(),
+                sources.values().stream().mapToLong(CopySource::bytes).sum(),
                 keys() + unread,
-                waiting() + big.size(),
+                dirtyCount() + big.size(),
                 Duration.ofNanos(scan * 3 / 4 + rest / 2),
                 Duration.ofNanos(scan * 3 / 2 + rest * 3),
-                targets.values().stream().mapToLong(Target::evicted).sum());
+                targets.values().stream().mapToLong(CopyTarget::evicted).sum());
     }
 
-    /** Closes its connections. No command is begun after this. */
+    /** Closes the connections. No further command is sent. */
     @Override
     public void close() {
-        halt.because(new MoveException("the copy was stopped"));
-        sources.values().forEach(Source::close);
-        targets.values().forEach(Target::close);
+        abortSignal.abort(new MoveException("the copy was stopped"));
+        sources.values().forEach(CopySource::close);
+        targets.values().forEach(CopyTarget::close);
     }
 }

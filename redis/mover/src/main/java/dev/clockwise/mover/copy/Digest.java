@@ -1,15 +1,15 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.Words.command;
+import static dev.clockwise.wire.reply.RespConversions.command;
 
 import java.util.zip.CRC32;
 
-/** A sum of the hashes of items. The order of the items makes no difference. It finds accidents, not attacks. */
+/** An order-independent checksum of a collection of items. It is not cryptographic. */
 final class Digest {
     private final CRC32 crc = new CRC32();
     private long sum;
 
-    /** Adds one item, whose parts are like those of a {@linkplain Words#command command}. */
+    /** Adds an item, whose parts are encoded like the arguments of a command. */
     void add(Object... parts) {
         long hash = 0;
         for (byte[] part : command(parts)) {

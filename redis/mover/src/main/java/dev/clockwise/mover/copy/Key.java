@@ -1,16 +1,16 @@
 package dev.clockwise.mover.copy;
 
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The name of a key: any bytes. It is comparable, so that names with one hash code do not slow a map down. */
-final class Key implements Comparable<Key>, Words.Binary {
-    private static final int SHOWN = 80;
+/** A binary key name. It is comparable so that hash collisions do not degrade a {@code HashMap}. */
+final class Key implements Comparable<Key>, RespConversions.Binary {
+    private static final int MAX_DISPLAY_BYTES = 80;
 
-    /** What a key costs in a set, beside its bytes. */
-    private static final int OVERHEAD = 100;
+    /** Approximate memory per set entry, excluding the key's bytes. */
+    private static final int OVERHEAD_BYTES = 100;
 
     private final byte[] bytes;
     private final int hash;
@@ -25,12 +25,12 @@ final class Key implements Comparable<Key>, Words.Binary {
         return bytes;
     }
 
-    long memory() {
-        return OVERHEAD + (long) bytes.length;
+    long memoryBytes() {
+        return OVERHEAD_BYTES + (long) bytes.length;
     }
 
-    /** A number that looks random, and is always the same for one key. */
-    long lot() {
+    /** Returns a well-mixed, deterministic hash for sampling. */
+    long sampleHash() {
         return Digest.mix(hash);
     }
 
@@ -52,13 +52,10 @@ final class Key implements Comparable<Key>, Words.Binary {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        for (int i = 0; i < Math.min(SHOWN, bytes.length); i++) {
-            byte each = bytes[i];
-            text.append(
-                    each >= ' ' && each <= '~'
-                            ? Character.toString(each)
-                            : String.format(Locale.ROOT, "\\x%02x", each));
+        for (int i = 0; i < Math.min(MAX_DISPLAY_BYTES, bytes.length); i++) {
+            byte b = bytes[i];
+            text.append(b >= ' ' && b <= '~' ? Character.toString(b) : String.format(Locale.ROOT, "\\x%02x", b));
         }
-        return bytes.length > SHOWN ? text + "..." : text.toString();
+        return bytes.length > MAX_DISPLAY_BYTES ? text + "..." : text.toString();
     }
 }

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.Words.command;
-import static dev.clockwise.wire.reply.Words.fieldsOf;
-import static dev.clockwise.wire.reply.Words.listOf;
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static dev.clockwise.wire.reply.RespConversions.fieldsOf;
+import static dev.clockwise.wire.reply.RespConversions.listOf;
 
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -13,23 +13,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Turns what was read of a stream into the commands that build it: first its groups and consumers, then entries and pending
- * entries in the order of their ids, last its counters. A pending entry may have been deleted from the stream. Then a
- * placeholder is added, claimed and deleted.
+ * Builds the commands that recreate a stream: first its groups and consumers, then its entries and pending entries in
+ * id order, and finally its counters. For a pending entry that was deleted from the stream, a placeholder is added,
+ * claimed and deleted.
  */
 final class StreamCommands {
 
     private final Key key;
-    private final List<byte[][]> closing = new ArrayList<>();
+    private final List<byte[][]> finalCommands = new ArrayList<>();
     private long entries;
 
     StreamCommands(Key key) {
         this.key = key;
     }
 
-    /** From {@code XINFO STREAM}. */
+    /** Returns the commands that create the empty stream, given its {@code XINFO STREAM} fields. */
     List<byte[][]> open(Function<String, Value> stream) {
-        closing.add(command(
+        finalCommands.add(command(
                 "XSETID",
                 key,
                 stream.apply("last-generated-id"),
@@ -37,10 +37,10 @@ final class StreamCommands {
                 option("MAXDELETEDID", stream.apply("max-deleted-entry-id"))));
         Value duration = stream.apply("idmp-duration");
         if (!(duration instanceof Value.Nothing)) {
-            closing.add(
+            finalCommands.add(
                     command("XCFGSET", key, "IDMP-DURATION", duration, "IDMP-MAXSIZE", stream.apply("idmp-maxsize")));
         }
-        // Only a group can create a stream that has no entries.
+        // XGROUP CREATE with MKSTREAM creates a stream without adding an entry.
         return List.of(
                 command("XGROUP", "CREATE", key, "clockwise", 0, "MKSTREAM"),
                 command("XGROUP", "DESTROY", key, "clockwise"));
@@ -50,20 +50,22 @@ final class StreamCommands {
         return value instanceof Value.Nothing ? List.of() : List.of(name, value);
     }
 
-    /** From one group of {@code XINFO GROUPS}, and its {@code XINFO CONSUMERS}. */
+    /** Returns the commands that create a group, given its {@code XINFO GROUPS} fields and {@code XINFO CONSUMERS}. */
     List<byte[][]> group(Function<String, Value> group, List<Value> consumers) {
         Value name = group.apply("name");
         Value delivered = group.apply("last-delivered-id");
-        closing.add(
+        finalCommands.add(
                 command("XGROUP", "SETID", key, name, delivered, option("ENTRIESREAD", group.apply("entries-read"))));
         List<byte[][]> commands = new ArrayList<>();
         commands.add(command("XGROUP", "CREATE", key, name, delivered));
-        consumers.forEach(each -> commands.add(
-                command("XGROUP", "CREATECONSUMER", key, name, fieldsOf(each).apply("name"))));
+        consumers.forEach(consumer -> commands.add(command(
+                "XGROUP", "CREATECONSUMER", key, name, fieldsOf(consumer).apply("name"))));
         return commands;
     }
 
-    /** From {@code XRANGE}, and {@code XPENDING} of each group, all for one range of ids. */
+    /**
+     * Returns the commands for one id range, given its {@code XRANGE} reply and each group's {@code XPENDING} reply.
+     */
     List<byte[][]> page(List<Value> found, Map<Value, List<Value>> pending) {
         NavigableMap<StreamId, byte[][]> adds = new TreeMap<>();
         for (Value entry : found) {
@@ -101,8 +103,8 @@ final class StreamCommands {
                 "XCLAIM", key, group, consumer, 0, id, "IDLE", idle, "RETRYCOUNT", deliveries, "FORCE", "JUSTID");
     }
 
-    /** After the last page. */
+    /** Returns the commands that restore the counters after the last page. */
     List<byte[][]> close() {
-        return closing;
+        return finalCommands;
     }
 }

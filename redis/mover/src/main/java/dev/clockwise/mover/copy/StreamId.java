@@ -1,6 +1,6 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.Words.listOf;
+import static dev.clockwise.wire.reply.RespConversions.listOf;
 
 import dev.clockwise.wire.resp.Value;
 
@@ -13,7 +13,7 @@ record StreamId(long time, long sequence) implements Comparable<StreamId> {
         return new StreamId(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
     }
 
-    /** The id of an entry or of a pending entry. */
+    /** Returns the id of an entry or a pending entry. */
     static StreamId of(Value item) {
         return parse(listOf(item).get(0));
     }

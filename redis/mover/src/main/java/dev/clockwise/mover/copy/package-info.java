@@ -1,10 +1,11 @@
 /**
- * Copies keys while clients change them. Begin with {@code Copier}. Each {@code Source} hears of {@code Changes}, takes a
- * {@code Reading} of each key, and writes it to a {@code Target}. {@code BigKeys} go in {@code Pieces}, and last.
- * If pieces would lose something, the key is {@code OnePiece}.
+ * Copies keys while clients modify them. The entry point is {@link dev.clockwise.mover.copy.Copier}, and all work runs
+ * in one event loop.
  *
- * <p>{@code Comparer} checks the copy with the {@code Ledger} and a {@code Sample}. {@code Sweep} deletes. {@code BatchSizer}
- * keeps each batch short, and {@code RateLimiter} keeps to the {@code Throttle}. All work runs in one event loop.
+ * <p>Each {@code CopySource} tracks writes with a {@code DirtyKeyTracker}, reads a {@code KeySnapshot} of each key, and
+ * writes it to a {@code CopyTarget}. {@code BigKeyCopier} copies big keys last, in chunks. {@code CopyVerifier} checks
+ * the result, and {@code KeyDeleter} removes leftovers. {@code BatchSizer} and {@code CopyRateLimiter} enforce the
+ * {@code Throttle}.
  */
 @NullMarked
 package dev.clockwise.mover.copy;

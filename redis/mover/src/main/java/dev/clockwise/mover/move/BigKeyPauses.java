@@ -4,7 +4,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,106 +13,115 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pauses the writes of big keys that keep changing, and copies them. A pause lasts until the switch. So it is released if
- * the other keys are not ready for the hold soon after that copy.
+ * Pauses writes to big keys that keep changing, so that they can be copied. A pause normally lasts until the cutover,
+ * so it is released if the other keys do not catch up soon after the copy.
  */
 final class BigKeyPauses {
 
-    private static final int MOST_PAUSES = 20;
-    private static final int LISTED = 5;
+    private static final int MAX_PAUSES = 20;
+    private static final int MAX_LISTED = 5;
 
-    /** The other keys get this time to catch up, or that of the big keys' copy if it is longer. */
-    private static final Duration LEAST_CATCH_UP = Duration.ofMillis(250);
+    /** The other keys get at least this long to catch up, or as long as the big keys took to copy. */
+    private static final Duration MIN_CATCH_UP_TIME = Duration.ofMillis(250);
 
-    /** That time doubles with each release, but only so often. */
-    private static final int MOST_DOUBLINGS = 3;
+    /** The catch-up time doubles after each released pause, up to this many times. */
+    private static final int MAX_DOUBLINGS = 3;
 
-    private final Job job;
-    private final Document document;
-    private final Waits waits;
+    private final MoveJob job;
+    private final MovePublisher publisher;
+    private final MoveWaiter waiter;
     private final Copier copier;
-    private final FenceBarrier seal;
-    private final long begun;
+    private final FenceBarrier barrier;
+    private final long startVersion;
     private final Runnable beforePause;
     private final List<byte[]> paused = new ArrayList<>();
     private int releases;
 
-    /** {@code begun} is the version with which the move began. */
-    BigKeyPauses(Job job, Copier copier, FenceBarrier seal, long begun, Runnable beforePause) {
+    BigKeyPauses(MoveJob job, Copier copier, FenceBarrier barrier, long startVersion, Runnable beforePause) {
         this.job = job;
-        this.document = job.document();
-        this.waits = job.waits();
+        this.publisher = job.publisher();
+        this.waiter = job.waiter();
         this.copier = copier;
-        this.seal = seal;
-        this.begun = begun;
+        this.barrier = barrier;
+        this.startVersion = startVersion;
         this.beforePause = beforePause;
     }
 
-    /** Call it after a catch-up. When it returns, the remaining changes fit into a short hold. */
-    void copyRestlessKeys() {
-        for (int pauses = 0; !copier.restless().isEmpty(); pauses++) {
-            List<BigKey> keys = slowest(copier.restless());
-            if (pauses == MOST_PAUSES) {
+    /** Pauses and copies dirty big keys until the remaining changes fit in a short hold. Call this after a catch-up. */
+    void copyDirtyBigKeys() {
+        for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {
+            List<BigKey> keys = slowest(copier.dirtyBigKeys());
+            if (pauses == MAX_PAUSES) {
                 throw new MoveException(
-                        "the big key " + keys.get(0).name() + " still changes after " + MOST_PAUSES + " pauses: "
+                        "the big key " + keys.get(0).name() + " still changes after " + MAX_PAUSES + " pauses: "
                                 + (releases > 0
                                         ? "the other keys took too long to catch up; move when clients write less"
                                         : "look for a client that writes it without a router"));
             }
             pause(keys);
-            long start = waits.nanoTime();
-            waits.await(copier.copyBig(keys));
-            catchUpOrRelease(Collections.max(List.of(LEAST_CATCH_UP, waits.since(start))));
+            long start = waiter.nanoTime();
+            waiter.await(copier.copyBig(keys));
+            catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.since(start))));
         }
     }
 
-    /** Much smaller keys get a later pause, so that they do not wait for the copy of the largest. */
+    /**
+     * Selects the largest keys. Much smaller ones are paused later, so that their writes do not wait for the largest
+     * copy.
+     */
     private static List<BigKey> slowest(List<BigKey> keys) {
-        Duration least = Collections.max(keys, Comparator.comparing(BigKey::copyTime))
+        Duration threshold = Collections.max(keys, Comparator.comparing(BigKey::copyTime))
                 .copyTime()
                 .dividedBy(4);
-        return keys.stream().filter(key -> key.copyTime().compareTo(least) >= 0).toList();
+        return keys.stream()
+                .filter(key -> key.copyTime().compareTo(threshold) >= 0)
+                .toList();
     }
 
     private void pause(List<BigKey> keys) {
         Duration time = keys.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
         beforePause.run();
-        job.tally()
-                .note("the writes of big keys that keep changing will wait for about " + Wording.count(time.toMillis())
-                        + " ms: " + Wording.list(keys.stream().map(BigKey::name).toList(), LISTED));
-        job.tally().step(Step.PAUSE);
+        job.stats()
+                .notice("the writes of big keys that keep changing will wait for about "
+                        + Formatting.count(time.toMillis()) + " ms: "
+                        + Formatting.list(keys.stream().map(BigKey::name).toList(), MAX_LISTED));
+        job.stats().beginStep(Step.PAUSE);
         keys.forEach(big -> paused.add(big.key()));
-        publishFor(time);
-        seal.awaitHeard(document.own().version(), begun);
+        publishPause(time);
+        barrier.awaitVersion(publisher.lastPublished().version(), startVersion);
     }
 
     private void catchUpOrRelease(Duration time) {
         CompletableFuture<Void> others = copier.catchUpAgain();
-        if (!waits.isDoneWithin(others, time.multipliedBy(1L << Math.min(releases, MOST_DOUBLINGS)))) {
+        if (!waiter.isDoneWithin(others, time.multipliedBy(1L << Math.min(releases, MAX_DOUBLINGS)))) {
             releases++;
             release();
-            job.tally().note("a pause of big keys was released, because other keys must catch up first");
+            job.stats().notice("a pause of big keys was released, because other keys must catch up first");
         }
-        waits.await(others);
+        waiter.await(others);
     }
 
-    /** Lets all writes go on, also those of a hold. */
+    /** Resumes all writes, ending any pause or hold. */
     void release() {
-        document.publish(document.own().thenCopying(document.own().next().orElseThrow()));
+        publisher.publish(publisher
+                .lastPublished()
+                .thenCopying(publisher.lastPublished().next().orElseThrow()));
         paused.clear();
     }
 
-    /** Extends the deadline of a pause that is about to pass. */
+    /** Extends a pause whose deadline is near. */
     void renewIfDue() {
-        Revision own = document.own();
-        Duration reserve = job.options().longestHold();
-        if (!own.held().isEmpty()
-                && waits.now().plus(reserve.dividedBy(2)).isAfter(own.deadline().orElseThrow())) {
-            publishFor(reserve);
+        Revision published = publisher.lastPublished();
+        Duration reserve = job.options().maxHold();
+        if (!published.held().isEmpty()
+                && waiter.now()
+                        .plus(reserve.dividedBy(2))
+                        .isAfter(published.deadline().orElseThrow())) {
+            publishPause(reserve);
         }
     }
 
-    private void publishFor(Duration work) {
-        document.publish(document.own().thenPausing(paused, job.deadlineFor(work)));
+    private void publishPause(Duration work) {
+        publisher.publish(publisher.lastPublished().thenPausing(paused, job.deadlineFor(work)));
     }
 }

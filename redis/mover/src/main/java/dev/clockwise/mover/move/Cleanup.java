@@ -1,60 +1,60 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.move.Leftovers.Trust;
+import dev.clockwise.mover.move.LeftoverRemover.Trust;
 import dev.clockwise.topology.document.Revision;
 import java.util.Optional;
 
-/** Ends moves and removes what they have left. Each method returns why leftovers remain, if they do. Stateless. */
+/** Aborts moves and deletes their leftover keys. The methods return why leftovers remain, or empty if none do. */
 final class Cleanup {
-    private static final int MOST_TRIES = 5;
+    private static final int MAX_TRIES = 5;
 
     private Cleanup() {}
 
-    /** Ends the move of another, and removes what the last move has left. */
-    static Optional<String> clear(Job job, Revision found, Trust trust) {
-        Revision now = found;
-        for (int tries = 1; now.next().isPresent(); tries++) {
+    /** Aborts any move in progress, and deletes the leftovers of the last move. */
+    static Optional<String> abortAndCleanUp(MoveJob job, Revision initial, Trust trust) {
+        Revision current = initial;
+        for (int tries = 1; current.next().isPresent(); tries++) {
             try {
-                return abandon(job, now, now);
+                return abandon(job, current, current);
             } catch (MoveException e) {
-                job.waits().backOff(tries);
-                now = job.document().read();
-                if (tries == MOST_TRIES || !now.topology().equals(found.topology())) {
+                job.waiter().backOff(tries);
+                current = job.publisher().read();
+                if (tries == MAX_TRIES || !current.topology().equals(initial.topology())) {
                     throw e;
                 }
             }
         }
-        Revision plain = now;
-        return removal(job, () -> Leftovers.finishEarlier(job, plain, trust));
+        Revision stable = current;
+        return tryRemoval(job, () -> LeftoverRemover.finishEarlier(job, stable, trust));
     }
 
-    /** {@code last} is the last document of the move that is not plain. */
-    static Optional<String> abandon(Job job, Revision found, Revision last) {
-        makePlain(job, found);
-        return removal(job, () -> job.waits().despiteOneStop(() -> Leftovers.removeCopies(job, last)));
+    /** Aborts a move and deletes its copies. {@code last} is the last revision in which the move was in progress. */
+    static Optional<String> abandon(MoveJob job, Revision initial, Revision last) {
+        publishAbort(job, initial);
+        return tryRemoval(job, () -> job.waiter().runIgnoringFirstStop(() -> LeftoverRemover.removeCopies(job, last)));
     }
 
-    static void makePlain(Job job, Revision found) {
-        if (found.state() != Revision.State.PLAIN) {
-            job.tally().step(Step.CANCEL);
-            job.document().publish(found.then(found.topology()));
+    static void publishAbort(MoveJob job, Revision initial) {
+        if (initial.state() != Revision.State.PLAIN) {
+            job.stats().beginStep(Step.CANCEL);
+            job.publisher().publish(initial.then(initial.topology()));
         }
     }
 
-    static Optional<String> removal(Job job, Runnable work) {
+    static Optional<String> tryRemoval(MoveJob job, Runnable work) {
         try {
             work.run();
             return Optional.empty();
         } catch (RuntimeException e) {
-            return Optional.of(leftBecause(job, e));
+            return Optional.of(describeLeftovers(job, e));
         }
     }
 
-    static String leftBecause(Job job, RuntimeException problem) {
-        return (job.tally().keepsOriginals()
+    static String describeLeftovers(MoveJob job, RuntimeException error) {
+        return (job.stats().keepsOriginals()
                         ? "the remaining originals are kept, because they may be the only copies: "
                         : "keys may be left at servers that do not own them: ")
-                + MoveException.of(problem).getMessage();
+                + MoveException.of(error).getMessage();
     }
 }

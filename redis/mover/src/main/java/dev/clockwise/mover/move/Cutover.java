@@ -29,41 +29,46 @@ final class Cutover {
         void release(Revision holding);
     }
 
-    private final Job job;
-    private final Servers servers;
+    private final MoveJob job;
+    private final MoveConnections servers;
     private final FenceBarrier barrier;
     private final long startVersion;
 
-    Cutover(Job job, Servers servers, FenceBarrier barrier, long startVersion) {
+    Cutover(MoveJob job, MoveConnections servers, FenceBarrier barrier, long startVersion) {
         this.job = job;
         this.servers = servers;
         this.barrier = barrier;
         this.startVersion = startVersion;
     }
 
-    /** M1: publishes the start of an attempt. A retry backs off afterwards, because the publish ends the previous hold. */
-    static Revision begin(Job job, Revision copying) {
-        Revision begun = job.document().publish(copying);
-        job.waits().pause(ATTEMPT_BACKOFF.delay(job.tally().attempts() - 1));
-        return begun;
+    /**
+     * Publishes the start of an attempt (rule M1). A retry backs off only afterward, because this publish ends any
+     * previous hold.
+     */
+    static Revision begin(MoveJob job, Revision copying) {
+        Revision started = job.publisher().publish(copying);
+        job.waiter().pause(ATTEMPT_BACKOFF.delay(job.stats().attempts() - 1));
+        return started;
     }
 
-    /** Returns true after the switch, or false if all {@link #MAX_HOLDS} holds were released. */
+    /** Returns true after the cutover, or false if all {@link #MAX_HOLDS} holds were released. */
     boolean run(Copy copy) {
-        Document document = job.document();
+        MovePublisher publisher = job.publisher();
         for (int hold = 1; hold <= MAX_HOLDS; hold++) {
             Duration expected = copy.catchUp();
-            job.tally().step(Step.HOLD);
-            Revision holding = document.publish(document.own().thenHolding(job.deadlineFor(expected))); // M5
-            job.tally().step(Step.SEAL);
-            if (!barrier.againstRouters(holding.version(), startVersion)) { // M6
+            job.stats().beginStep(Step.HOLD);
+            Revision holding = publisher.publish(publisher
+                    .lastPublished()
+                    .thenHolding(job.deadlineFor(expected))); // routers pause the moving keys (rule M5)
+            job.stats().beginStep(Step.SEAL);
+            if (!barrier.fenceOldRouters(holding.version(), startVersion)) { // fence outdated routers (rule M6)
                 copy.release(holding);
-                barrier.requireRouters(document.own().version());
-                job.tally().note("a hold was given up, because a router heard of it late: it is tried again");
+                barrier.requireRouters(publisher.lastPublished().version());
+                job.stats().notice("a hold was released because a router received it late: retrying");
             } else if (copy.complete(holding, expected.plus(gracePeriod(hold)))) {
-                servers.announceSwitch(holding.version());
-                job.tally().step(Step.SWITCH);
-                document.publishSwitch(); // M8. Nothing may be written to the targets from here on.
+                servers.announceCutover(holding.version());
+                job.stats().beginStep(Step.SWITCH);
+                publisher.publishCutover(); // nothing may be written to the targets after this (rule M8)
                 return true;
             }
         }
@@ -72,6 +77,6 @@ final class Cutover {
 
     /** Returns a quarter of a second by default, and more with each hold. */
     private Duration gracePeriod(int hold) {
-        return job.options().longestHold().multipliedBy(hold).dividedBy(12);
+        return job.options().maxHold().multipliedBy(hold).dividedBy(12);
     }
 }

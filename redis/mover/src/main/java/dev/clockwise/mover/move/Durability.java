@@ -2,97 +2,98 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Brings the copy onto the disks of the targets, if a source may have the original on its disk. */
+/** Ensures that the targets have persisted the copied keys, if any source uses persistence. */
 final class Durability {
-    /** With {@code appendfsync everysec} a write is on the disk after so long. */
-    private static final Duration SYNC = Duration.ofSeconds(2);
+    /** The time within which {@code appendfsync everysec} persists a write. */
+    private static final Duration AOF_SYNC_TIME = Duration.ofSeconds(2);
 
-    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private enum Kind {
+    private enum Persistence {
         NONE,
-        SNAPSHOTS,
-        LOG
+        RDB,
+        AOF
     }
 
-    private final Waits waits;
-    private final Tally tally;
+    private final MoveWaiter waiter;
+    private final MoveStats stats;
     private final MoveOptions options;
 
-    Durability(Job job) {
-        this.waits = job.waits();
-        this.tally = job.tally();
+    Durability(MoveJob job) {
+        this.waiter = job.waiter();
+        this.stats = job.stats();
         this.options = job.options();
     }
 
     void ensure(List<AsyncNodeClient> sources, List<AsyncNodeClient> targets) {
-        if (!options.saves() || waits.each(sources, Durability::kind).stream().allMatch(Kind.NONE::equals)) {
+        if (!options.saves()
+                || waiter.awaitAll(sources, Durability::persistenceOf).stream().allMatch(Persistence.NONE::equals)) {
             return;
         }
-        tally.step(Step.PERSIST);
-        long start = waits.nanoTime();
+        stats.beginStep(Step.PERSIST);
+        long start = waiter.nanoTime();
         // One at a time: each snapshot forks, and several targets may share a machine.
         for (AsyncNodeClient target : targets) {
-            switch (waits.await(kind(target))) {
-                case LOG -> waits.pause(SYNC.minus(waits.since(start)));
-                case SNAPSHOTS -> snapshot(target);
+            switch (waiter.await(persistenceOf(target))) {
+                case AOF -> waiter.pause(AOF_SYNC_TIME.minus(waiter.since(start)));
+                case RDB -> snapshot(target);
                 case NONE ->
-                    tally.note(
+                    stats.notice(
                             "node " + target.node().quotedId()
                                     + " shows no persistence, but its keys come from a node that has it: set appendonly or save there");
             }
         }
     }
 
-    /** A server that refuses to report may take snapshots. */
-    private static CompletableFuture<Kind> kind(AsyncNodeClient line) {
-        return line.info("persistence")
+    /** Returns a server's persistence mode, assuming RDB if CONFIG GET is forbidden. */
+    private static CompletableFuture<Persistence> persistenceOf(AsyncNodeClient client) {
+        return client.info("persistence")
                 .thenCompose(fields -> fields.text("aof_enabled").equals("1")
-                        ? CompletableFuture.completedFuture(Kind.LOG)
-                        : line.ask("CONFIG", "GET", "save")
+                        ? CompletableFuture.completedFuture(Persistence.AOF)
+                        : client.execute("CONFIG", "GET", "save")
                                 .handle((reply, refused) ->
                                         refused != null || String.valueOf(reply).matches(".*[0-9].*")
-                                                ? Kind.SNAPSHOTS
-                                                : Kind.NONE));
+                                                ? Persistence.RDB
+                                                : Persistence.NONE));
     }
 
-    /** A snapshot that runs already does not count: it may lack a part of the copy. */
+    /** Takes a new snapshot. One that is already running may lack some copied keys. */
     private void snapshot(AsyncNodeClient target) {
-        while (waits.await(target.send(Words.command("BGSAVE"))) instanceof Value.Error error) {
+        while (waiter.await(target.send(RespConversions.command("BGSAVE"))) instanceof Value.Error error) {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
                 String refusal =
                         "node " + target.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";
                 if (!options.forced()) {
                     throw new MoveException(refusal + ": allow +bgsave, or add --no-save");
                 }
-                tally.note(refusal);
+                stats.notice(refusal);
                 return;
             }
             if (!error.text().matches(".*(in progress|child process).*")) {
-                throw unsaved(target, error.text());
+                throw saveFailed(target, error.text());
             }
-            waits.pause(POLL);
+            waiter.pause(POLL_INTERVAL);
         }
         while (field(target, "rdb_bgsave_in_progress").equals("1")) {
-            waits.pause(POLL);
+            waiter.pause(POLL_INTERVAL);
         }
         if (!field(target, "rdb_last_bgsave_status").equals("ok")) {
-            throw unsaved(target, "BGSAVE failed");
+            throw saveFailed(target, "BGSAVE failed");
         }
     }
 
-    private String field(AsyncNodeClient line, String name) {
-        return waits.await(line.field("persistence", name));
+    private String field(AsyncNodeClient client, String name) {
+        return waiter.await(client.infoField("persistence", name));
     }
 
-    private static MoveException unsaved(AsyncNodeClient target, String why) {
-        return new MoveException("node " + target.node().quotedId() + " could not save the copy (" + why
+    private static MoveException saveFailed(AsyncNodeClient target, String reason) {
+        return new MoveException("node " + target.node().quotedId() + " could not save the copy (" + reason
                 + "): see its log, or add --no-save");
     }
 }

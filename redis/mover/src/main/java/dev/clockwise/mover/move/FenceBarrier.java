@@ -2,8 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
@@ -15,75 +15,83 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Shuts out the connections that act under an older version: first the fence, then the list, then the kills. */
+/**
+ * Fences out routers and movers that use an older topology version. It raises the fence on each server, which blocks
+ * new connections, and then lists and kills the existing ones.
+ */
 final class FenceBarrier {
-    private static final int LISTED = 3;
-    private static final String WHY_BEHIND =
+    private static final int MAX_LISTED = 3;
+    private static final String LAG_CAUSES =
             "it is suspended, cannot reach the store, or follows another copy of the file";
 
-    private final Servers servers;
-    private final Document document;
-    private final Waits waits;
-    private final Tally tally;
+    private final MoveConnections servers;
+    private final MovePublisher publisher;
+    private final MoveWaiter waiter;
+    private final MoveStats stats;
     private final MoveOptions options;
 
-    /** A connection of a router or a mover, as the server of {@code line} lists it. */
-    private record Client(AsyncNodeClient line, long id, String name, long version, boolean isRouter) {}
+    /** A router or mover connection from a server's CLIENT LIST. */
+    private record Client(AsyncNodeClient server, long id, String name, long version, boolean isRouter) {}
 
-    FenceBarrier(Job job, Servers servers) {
+    FenceBarrier(MoveJob job, MoveConnections servers) {
         this.servers = servers;
-        this.document = job.document();
-        this.waits = job.waits();
-        this.tally = job.tally();
+        this.publisher = job.publisher();
+        this.waiter = job.waiter();
+        this.stats = job.stats();
         this.options = job.options();
     }
 
-    /** Comes before a server is touched. A move that the routers cannot follow would leave the keys out of their reach. */
-    void requireRouters(long begun) {
-        require(
+    /**
+     * Verifies that the routers follow the move before any server is modified. Otherwise they could not reach the moved
+     * keys.
+     */
+    void requireRouters(long startVersion) {
+        checkRouters(
                 awaitRouters(
-                        patienceForStart(),
-                        routers -> obstacle(routers, begun).isEmpty() && mayShutOut(behind(routers, begun))),
-                begun);
+                        startTimeout(),
+                        routers -> findRouterProblem(routers, startVersion).isEmpty()
+                                && mayFenceOut(routersBehind(routers, startVersion))),
+                startVersion);
     }
 
-    private Duration patienceForStart() {
-        return options.patience().multipliedBy(3);
+    private Duration startTimeout() {
+        return options.routerTimeout().multipliedBy(3);
     }
 
-    private void require(List<Client> routers, long begun) {
-        obstacle(routers, begun).ifPresent(why -> {
-            throw MoveException.retryable(why);
+    private void checkRouters(List<Client> routers, long startVersion) {
+        findRouterProblem(routers, startVersion).ifPresent(reason -> {
+            throw MoveException.retryable(reason);
         });
-        Set<String> late = behind(routers, begun);
-        if (!mayShutOut(late)) {
-            throw new MoveException(
-                    "router " + Wording.list(List.copyOf(late), LISTED) + " has not followed to version " + begun
-                            + " (" + WHY_BEHIND
-                            + "), and the switch would put it out of service: repair or stop it, or add --force");
+        Set<String> late = routersBehind(routers, startVersion);
+        if (!mayFenceOut(late)) {
+            throw new MoveException("router " + Formatting.list(List.copyOf(late), MAX_LISTED)
+                    + " has not reached version " + startVersion + " (" + LAG_CAUSES
+                    + "), and the cutover would put it out of service: repair or stop it, or add --force");
         }
     }
 
-    private boolean mayShutOut(Set<String> routers) {
+    private boolean mayFenceOut(Set<String> routers) {
         return routers.isEmpty() || options.forced();
     }
 
-    /** A router connects to all targets when it hears of a move. Those that have not heard of it are shut out later. */
-    private Optional<String> obstacle(List<Client> routers, long begun) {
-        Set<String> absent = behind(routers, begun);
+    /** Checks that some router has seen the move, and that each such router has connected to all targets. */
+    private Optional<String> findRouterProblem(List<Client> routers, long startVersion) {
+        Set<String> lagging = routersBehind(routers, startVersion);
         Set<String> following = names(routers);
-        following.removeAll(absent);
-        if (following.isEmpty() && !absent.isEmpty()) {
-            return Optional.of("no router follows this topology (" + Wording.list(List.copyOf(absent), LISTED)
-                    + " did not hear of the move): name the very file or store that the routers follow");
+        following.removeAll(lagging);
+        if (following.isEmpty() && !lagging.isEmpty()) {
+            return Optional.of("no router follows this topology (" + Formatting.list(List.copyOf(lagging), MAX_LISTED)
+                    + " did not see the move): use the same file or store as the routers");
         }
         for (AsyncNodeClient target : servers.targets()) {
-            Set<String> outside = new TreeSet<>(following);
-            outside.removeAll(names(
-                    routers.stream().filter(each -> each.line().equals(target)).toList()));
-            if (!outside.isEmpty()) {
-                return Optional.of("router " + Wording.list(List.copyOf(outside), LISTED) + " has no connection to "
-                        + Nodes.place(target.node()) + ": see its log, and check the address, the firewall and TLS");
+            Set<String> unconnected = new TreeSet<>(following);
+            unconnected.removeAll(names(routers.stream()
+                    .filter(connection -> connection.server().equals(target))
+                    .toList()));
+            if (!unconnected.isEmpty()) {
+                return Optional.of("router " + Formatting.list(List.copyOf(unconnected), MAX_LISTED)
+                        + " has no connection to " + NodeClientFactory.hostAndPort(target.node())
+                        + ": see its log, and check the address, the firewall and TLS");
             }
         }
         return Optional.empty();
@@ -93,119 +101,127 @@ final class FenceBarrier {
         return clients.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** M2. */
-    void againstMovers(long version) {
+    /** Raises the targets' fences and kills the connections of older movers (rule M2). */
+    void fenceOldMovers(long version) {
         raiseFences(servers.targets(), version);
         kill(list(servers.targets()), client -> !client.isRouter() && client.version() < version);
     }
 
     /**
-     * M6. It does not wait for the routers that have not even reached the version {@code begun}. Without force, it does
-     * nothing and returns false if a router has not heard of the hold.
+     * Raises all fences and kills the connections of routers below {@code version} (rule M6). Does not wait for routers
+     * below {@code startVersion}. Unless the move is forced, returns false without changes if a router has not seen
+     * {@code version}.
      */
-    boolean againstRouters(long version, long begun) {
-        return seal(version, version, begun);
+    boolean fenceOldRouters(long version, long startVersion) {
+        return fenceAndKill(version, version, startVersion);
     }
 
-    /** Raises the fences, and ends the connections of routers below {@code version}. */
-    private boolean seal(long fence, long version, long begun) {
-        long start = waits.nanoTime();
-        Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, begun);
-        if (!mayShutOut(behind(awaitRouters(options.patience(), confirmed), version))) {
+    private boolean fenceAndKill(long fence, long version, long startVersion) {
+        long start = waiter.nanoTime();
+        Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, startVersion);
+        if (!mayFenceOut(routersBehind(awaitRouters(options.routerTimeout(), confirmed), version))) {
             return false;
         }
         raiseFences(servers.all(), fence);
-        // A new connection may have slipped in before the fence. It gets the rest of the time.
-        List<Client> routers = awaitRouters(options.patience().minus(waits.since(start)), confirmed);
+        // A connection may have been opened just before the fence was raised; give it the remaining time to update its
+        // version.
+        List<Client> routers = awaitRouters(options.routerTimeout().minus(waiter.since(start)), confirmed);
         for (String router : kill(routers, client -> client.version() < version)) {
-            tally.note("router " + router + " did not confirm the hold in time, so its late connections were closed");
+            stats.notice("router " + router + " did not confirm the hold in time, so its late connections were closed");
         }
         return true;
     }
 
-    private static boolean allConfirm(List<Client> routers, long version, long begun) {
-        Set<String> absent = behind(routers, begun);
-        for (Client each : routers) {
-            if (each.version() < version && !absent.contains(each.name())) {
+    private static boolean allConfirm(List<Client> routers, long version, long startVersion) {
+        Set<String> lagging = routersBehind(routers, startVersion);
+        for (Client connection : routers) {
+            if (connection.version() < version && !lagging.contains(connection.name())) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Waits some time until each router that has reached {@code begun} has heard of a later version too. */
-    void awaitHeard(long version, long begun) {
-        awaitRouters(options.patience(), routers -> behind(routers, begun).containsAll(behind(routers, version)));
+    /**
+     * Waits, with a timeout, until every router that has reached {@code startVersion} has also reached {@code version}.
+     */
+    void awaitVersion(long version, long startVersion) {
+        awaitRouters(
+                options.routerTimeout(),
+                routers -> routersBehind(routers, startVersion).containsAll(routersBehind(routers, version)));
     }
 
     /**
-     * Waits until the routers are prepared for the move, and reports those that do not follow. Then it rehearses M6
-     * against nobody. The first run of code is slow, and the first fence of a server needs the store.
+     * Waits until the routers are ready and reports those that lag. Then runs the fencing step once without killing
+     * anything, so that class loading and each server's first fence do not lengthen the real hold.
      */
-    void prepareHold(long begun) {
+    void prepareHold(long startVersion) {
         List<Client> last = awaitRouters(
-                patienceForStart(),
-                routers -> behind(routers, begun).isEmpty()
-                        && obstacle(routers, begun).isEmpty());
-        require(last, begun);
-        for (String router : behind(last, begun)) {
-            tally.note("router " + router + " has not followed to version " + begun
-                    + ", and is shut out until it does: " + WHY_BEHIND);
+                startTimeout(),
+                routers -> routersBehind(routers, startVersion).isEmpty()
+                        && findRouterProblem(routers, startVersion).isEmpty());
+        checkRouters(last, startVersion);
+        for (String router : routersBehind(last, startVersion)) {
+            stats.notice("router " + router + " has not reached version " + startVersion
+                    + ", and is fenced out until it does: " + LAG_CAUSES);
         }
-        seal(begun, 0, begun);
+        fenceAndKill(startVersion, 0, startVersion);
     }
 
-    /** The routers that have no connection of this version. */
-    private static Set<String> behind(List<Client> routers, long version) {
+    /** Returns the routers that have no connection at or above a version. */
+    private static Set<String> routersBehind(List<Client> routers, long version) {
         Set<String> names = names(routers);
-        routers.stream().filter(each -> each.version() >= version).forEach(each -> names.remove(each.name()));
+        routers.stream()
+                .filter(connection -> connection.version() >= version)
+                .forEach(connection -> names.remove(connection.name()));
         return names;
     }
 
-    /** Lists the connections of routers until they are as wanted, or the time is over. It asks less often as time passes. */
-    private List<Client> awaitRouters(Duration patience, Predicate<List<Client>> wanted) {
-        long start = waits.nanoTime();
+    /** Polls the routers' connections, with increasing intervals, until the condition holds or the timeout expires. */
+    private List<Client> awaitRouters(Duration timeout, Predicate<List<Client>> condition) {
+        long start = waiter.nanoTime();
         while (true) {
             List<Client> routers =
                     list(servers.all()).stream().filter(Client::isRouter).toList();
             routers.forEach(this::requireSameDocument);
-            if (wanted.test(routers) || waits.since(start).compareTo(patience) >= 0) {
+            if (condition.test(routers) || waiter.since(start).compareTo(timeout) >= 0) {
                 return routers;
             }
-            waits.pause(waits.since(start).dividedBy(8).plusNanos(500_000));
+            waiter.pause(waiter.since(start).dividedBy(8).plusNanos(500_000));
         }
     }
 
-    private void raiseFences(List<AsyncNodeClient> lines, long version) {
-        waits.each(lines, line -> line.raiseFence(version));
+    private void raiseFences(List<AsyncNodeClient> connections, long version) {
+        waiter.awaitAll(connections, server -> server.raiseFence(version));
     }
 
-    /** Returns the names of those that it has killed. */
+    /** Kills the matching connections and returns their names. */
     private Set<String> kill(List<Client> clients, Predicate<Client> late) {
-        List<Client> doomed = clients.stream().filter(late).toList();
-        waits.each(doomed, client -> client.line().ask("CLIENT", "KILL", "ID", client.id()));
-        return names(doomed);
+        List<Client> outdated = clients.stream().filter(late).toList();
+        waiter.awaitAll(outdated, client -> client.server().execute("CLIENT", "KILL", "ID", client.id()));
+        return names(outdated);
     }
 
-    /** A router that is ahead of the store would seem to confirm every hold. */
+    /** Rejects a router whose version is ahead of the store, because it would appear to confirm every hold. */
     private void requireSameDocument(Client router) {
-        if (router.version() > document.own().version()) {
-            document.read();
-            document.requireStill(document.own());
+        if (router.version() > publisher.lastPublished().version()) {
+            publisher.read();
+            publisher.requireCurrent(publisher.lastPublished());
             throw new MoveException("router " + router.name() + " has version " + router.version()
                     + ", so it follows another document: give all routers one source");
         }
     }
 
-    private List<Client> list(List<AsyncNodeClient> lines) {
-        List<List<ClientEntry>> lists = waits.each(lines, AsyncNodeClient::clients);
+    private List<Client> list(List<AsyncNodeClient> connections) {
+        List<List<ClientEntry>> lists = waiter.awaitAll(connections, AsyncNodeClient::clients);
         List<Client> clients = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
+        for (int i = 0; i < connections.size(); i++) {
             for (ClientEntry entry : lists.get(i)) {
                 ClientName name = entry.name();
                 // Subscriptions and presence records have no version. They carry no keys.
                 if (name.hasVersion()) {
-                    clients.add(new Client(lines.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));
+                    clients.add(
+                            new Client(connections.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));
                 }
             }
         }

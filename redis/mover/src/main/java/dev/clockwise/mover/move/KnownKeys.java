@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import java.util.List;
 import java.util.Optional;
 
-/** The keys that have left a server, where their names are known. Then their removal needs no scan. */
+/** The names of the keys that have moved off each server, if known. They allow cleanup without a scan. */
 @FunctionalInterface
 interface KnownKeys {
     KnownKeys NONE = server -> Optional.empty();

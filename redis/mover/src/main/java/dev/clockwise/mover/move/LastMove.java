@@ -2,8 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.Nodes;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
@@ -15,21 +15,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * The last move that came to its switch.
+ * The most recent move that reached its cutover.
  *
- * @param before who owned the keys before it
- * @param after who owned them after it
- * @param begun the version with which it began
- * @param hold the version of its hold
- * @param command the command that published its switch
- * @param copiesBefore on so many nodes each key was stored before it
- * @param copiesAfter the same after it
+ * @param before the topology before the move
+ * @param after the topology after the move
+ * @param startVersion the version that started the move
+ * @param holdVersion the version of its hold
+ * @param command the command that published the cutover
+ * @param copiesBefore the replication factor before the move
+ * @param copiesAfter the replication factor after the move
  */
 public record LastMove(
-        Topology before, Topology after, long begun, long hold, String command, int copiesBefore, int copiesAfter) {
+        Topology before,
+        Topology after,
+        long startVersion,
+        long holdVersion,
+        String command,
+        int copiesBefore,
+        int copiesAfter) {
 
-    /** Finds it in the history. Waits for the store. */
-    public static Optional<LastMove> in(TopologySource source) {
+    /** Finds the last move in the store's history. This method blocks. */
+    public static Optional<LastMove> find(TopologySource source) {
         List<HistoryEntry> history = source.history();
         for (int i = history.size() - 1; i > 0; i--) {
             Revision earlier = history.get(i - 1).revision();
@@ -52,26 +58,32 @@ public record LastMove(
         return Optional.empty();
     }
 
-    /** The topology of the way back. If this move began replication, the way back ends it. */
-    public Topology back() {
+    /**
+     * Returns the topology that reverses the move. If the move enabled replication, reversing it disables replication.
+     */
+    public Topology reverseTopology() {
         return copiesAfter > 1 ? before.withReplicas(copiesBefore) : before;
     }
 
-    /** Whether a source still has originals. Their removal ends by raising its fence. A silent source does not count. */
-    public boolean hasLeftovers(Revision present, UnaryOperator<NodeOptions> options) {
-        List<Node> sources = Sides.of(MovingKeys.of(before, after).withCopies(copiesBefore, copiesAfter))
-                .inSyncBy(present)
+    /**
+     * Returns whether a reachable source still has original keys, judging by its fence, which cleanup raises when it
+     * finishes.
+     */
+    public boolean hasLeftovers(Revision current, UnaryOperator<NodeOptions> options) {
+        List<Node> sources = Participants.of(MovingKeys.of(before, after).withCopies(copiesBefore, copiesAfter))
+                .inSyncUnder(current)
                 .sources();
-        try (Nodes nodes = Nodes.open(sources, present.version(), options)) {
+        try (NodeClientFactory nodes = NodeClientFactory.open(sources, current.version(), options)) {
             List<CompletableFuture<Long>> fences = sources.stream()
-                    .map(node -> nodes.line(node).fence().exceptionally(silent -> -1L))
+                    .map(node -> nodes.newClient(node).fence().exceptionally(unreachable -> -1L))
                     .toList();
-            return fences.stream().map(CompletableFuture::join).anyMatch(fence -> fence >= begun && fence <= hold);
+            return fences.stream()
+                    .map(CompletableFuture::join)
+                    .anyMatch(fence -> fence >= startVersion && fence <= holdVersion);
         }
     }
 
-    /** Whether two topologies differ in their epochs at most. */
-    static boolean same(Topology one, Topology other) {
-        return one.withEpoch(other.epoch()).equals(other);
+    static boolean equalIgnoringEpoch(Topology a, Topology b) {
+        return a.withEpoch(b.epoch()).equals(b);
     }
 }

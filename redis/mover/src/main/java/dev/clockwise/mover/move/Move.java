@@ -1,33 +1,33 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Copied;
 import dev.clockwise.mover.copy.Copier;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One attempt to move keys: copy ahead, then switch once. The sources alone serve until the switch. At any doubt it throws
- * {@link MoveException}, and the {@link Mover} begins again.
+ * One attempt to move unreplicated keys: copy them in the background, then cut over once. Only the sources serve until
+ * the cutover. Any failure throws {@link MoveException}, and the {@link Mover} starts over.
  */
 final class Move implements Cutover.Copy {
 
-    /** The commands that have waited get the servers first. */
-    private static final Duration AFTER_SWITCH = Duration.ofMillis(50);
+    /** Lets the held client commands run before the mover uses the servers again. */
+    private static final Duration POST_CUTOVER_DELAY = Duration.ofMillis(50);
 
-    private final Document document;
-    private final Waits waits;
-    private final Tally tally;
-    private final Job job;
-    private final Revision begun;
+    private final MovePublisher publisher;
+    private final MoveWaiter waiter;
+    private final MoveStats stats;
+    private final MoveJob job;
+    private final Revision startRevision;
     private final MovingKeys moving;
-    private final Servers servers;
+    private final MoveConnections servers;
     private final FenceBarrier barrier;
     private final Copier copier;
 
@@ -35,123 +35,130 @@ final class Move implements Cutover.Copy {
 
     private boolean hasBigKeys;
 
-    private Move(Job job, Revision begun, MovingKeys moving, Servers servers) {
+    private Move(MoveJob job, Revision startRevision, MovingKeys moving, MoveConnections servers) {
         this.job = job;
-        this.document = job.document();
-        this.waits = job.waits();
-        this.tally = job.tally();
-        this.begun = begun;
+        this.publisher = job.publisher();
+        this.waiter = job.waiter();
+        this.stats = job.stats();
+        this.startRevision = startRevision;
         this.moving = moving;
         this.servers = servers;
         this.barrier = new FenceBarrier(job, servers);
         this.copier = new Copier(
                 servers.nodes(),
                 moving,
-                servers.sides().sources(),
-                servers.sides().targets(),
+                servers.participants().sources(),
+                servers.participants().targets(),
                 job.options().throttle());
-        this.pauses = new BigKeyPauses(job, copier, barrier, begun.version(), this::reportBigKeys);
+        this.pauses = new BigKeyPauses(job, copier, barrier, startRevision.version(), this::reportBigKeys);
     }
 
-    /** M1: takes the document over, and then acts under its own version only. Returns after the switch. */
-    static KnownKeys attempt(Job job, Revision found, MovingKeys moving) {
-        Sides sides = Sides.of(moving);
-        job.tally().step(Step.BEGIN);
-        Revision begun = Cutover.begin(job, found.thenCopying(moving.after().topology()));
-        try (Servers servers = new Servers(job, begun, sides)) {
-            Move move = new Move(job, begun, moving, servers);
+    /** Publishes the start of the move and acts only under that version (rule M1). Returns after the cutover. */
+    static KnownKeys attempt(MoveJob job, Revision current, MovingKeys moving) {
+        Participants participants = Participants.of(moving);
+        job.stats().beginStep(Step.BEGIN);
+        Revision startRevision =
+                Cutover.begin(job, current.thenCopying(moving.after().topology()));
+        try (MoveConnections servers = new MoveConnections(job, startRevision, participants)) {
+            Move move = new Move(job, startRevision, moving, servers);
             try {
                 move.run();
                 return move.copier::keysAt;
             } finally {
-                move.end();
+                move.close();
             }
         }
     }
 
     private void run() {
-        waits.meanwhile(this::lookAround);
-        servers.requireApart(Set.of());
-        barrier.requireRouters(begun.version());
+        waiter.setPeriodicTask(this::checkLiveness);
+        servers.requireDistinctPrimaries(Set.of());
+        barrier.requireRouters(startRevision.version());
 
-        tally.step(Step.CLEAN);
-        barrier.againstMovers(begun.version()); // M2
-        cleanTargets(); // M3
+        stats.beginStep(Step.CLEAN);
+        barrier.fenceOldMovers(startRevision.version());
+        cleanTargets();
 
         TargetReplicas replicas = new TargetReplicas(job, servers.targets());
-        tally.step(Step.COPY);
-        waits.meanwhile(this::reportAndLookAround);
-        waits.await(copier.copy()); // M4
-        tally.step(Step.COMPARE);
-        tally.compared(waits.await(copier.compare()));
+        stats.beginStep(Step.COPY);
+        waiter.setPeriodicTask(this::reportAndCheckLiveness);
+        waiter.await(copier.copy());
+        stats.beginStep(Step.COMPARE);
+        stats.recordVerification(waiter.await(copier.compare()));
         new Durability(job).ensure(servers.sources(), servers.targets());
         replicas.await();
-        rehearseHold();
+        warmUpHold();
 
-        if (!new Cutover(job, servers, barrier, begun.version()).run(this)) {
+        if (!new Cutover(job, servers, barrier, startRevision.version()).run(this)) {
             throw new MoveException("none of " + Cutover.MAX_HOLDS
                     + " holds was short enough: try again with fewer writes, or raise --patience");
         }
-        secureCopy();
+        verifyTargetsAfterCutover();
     }
 
     @Override
     public Duration catchUp() {
-        waits.await(copier.catchUp());
-        pauses.copyRestlessKeys();
-        return copier.lastCopyTime();
+        waiter.await(copier.catchUp());
+        pauses.copyDirtyBigKeys();
+        return copier.finalCopyEstimate();
     }
 
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        tally.step(Step.LAST_COPY);
-        CompletableFuture<Boolean> lastCopy = copier.finish(); // M7
-        if (!waits.isDoneWithin(lastCopy, timeout) || !waits.await(lastCopy)) {
+        stats.beginStep(Step.LAST_COPY);
+        CompletableFuture<Boolean> lastCopy = copier.finish();
+        if (!waiter.isDoneWithin(lastCopy, timeout) || !waiter.await(lastCopy)) {
             release(holding);
-            tally.note("a hold was given up, because the last changes would take too long: it is tried again");
-            waits.await(lastCopy);
+            stats.notice("a hold was released because copying the last changes would take too long: retrying");
+            waiter.await(lastCopy);
             return false;
         }
         return true;
     }
 
-    /** The copy stays valid: tracking continues, and no plain document allows its removal. */
+    /** Releases the hold. The copy stays valid, because tracking continues and the move remains in progress. */
     @Override
     public void release(Revision holding) {
         pauses.release();
     }
 
-    /** Deletes at the targets what they are to receive. These are the keys that would leave them on the way back. */
+    /**
+     * Deletes stale values of the moving keys from the targets (rule M3). These are the keys that the reverse move
+     * would take away.
+     */
     private void cleanTargets() {
         AtomicLong deleted = new AtomicLong();
-        servers.sweep(
+        servers.deleteLeavingKeys(
                 servers.targets(),
                 MovingKeys.of(moving.after(), moving.before()),
                 KnownKeys.NONE,
-                begun,
+                startRevision,
                 deleted::addAndGet);
-        if (deleted.get() > 0 && tally.attempts() == 1) {
-            tally.note(
-                    Wording.plural(deleted.get(), "old value was", "old values were") + " deleted at the new owners");
+        if (deleted.get() > 0 && stats.attempts() == 1) {
+            stats.notice(Formatting.plural(deleted.get(), "stale value was", "stale values were")
+                    + " deleted at the new owners");
         }
     }
 
-    /** Runs the code of the hold once, while no client waits for it. */
-    private void rehearseHold() {
-        barrier.prepareHold(begun.version());
-        waits.await(copier.catchUp());
-        waits.await(copier.finish());
+    /** Runs the hold's code once before clients have to wait for it. */
+    private void warmUpHold() {
+        barrier.prepareHold(startRevision.version());
+        waiter.await(copier.catchUp());
+        waiter.await(copier.finish());
     }
 
-    /** The originals stay if a target was lost in the switch. And its disk may have only a part of a big key. */
-    private void secureCopy() {
-        waits.meanwhile(servers::keepAlive);
-        waits.pause(AFTER_SWITCH);
+    /**
+     * Keeps the originals if a target failed during the cutover. Persists again if there were big keys, of which a
+     * snapshot may have only a part.
+     */
+    private void verifyTargetsAfterCutover() {
+        waiter.setPeriodicTask(servers::keepAlive);
+        waiter.pause(POST_CUTOVER_DELAY);
         try {
-            waits.each(servers.targets(), line -> line.ask("PING"));
+            waiter.awaitAll(servers.targets(), client -> client.execute("PING"));
         } catch (MoveException e) {
-            if (!waits.isStopped()) {
-                tally.keepOriginals();
+            if (!waiter.isStopped()) {
+                stats.keepOriginals();
             }
             throw e;
         }
@@ -164,28 +171,28 @@ final class Move implements Cutover.Copy {
     private void reportBigKeys() {
         copier.takeNewBigKeys(big -> {
             hasBigKeys = true;
-            job.options().progress().found(big);
+            job.options().progress().onBigKey(big);
         });
     }
 
-    private void reportAndLookAround() {
-        tally.copied(copier.progress());
+    private void reportAndCheckLiveness() {
+        stats.recordCopyProgress(copier.progress());
         reportBigKeys();
-        lookAround();
+        checkLiveness();
     }
 
-    private void lookAround() {
-        document.requireStill(document.own());
+    private void checkLiveness() {
+        publisher.requireCurrent(publisher.lastPublished());
         servers.keepAlive();
         pauses.renewIfDue();
     }
 
-    private void end() {
+    private void close() {
         copier.close();
-        Copied copied = copier.progress();
-        tally.copied(copied);
-        if (copied.evicted() > 0) {
-            tally.note("the new owners evicted " + Wording.plural(copied.evicted(), "key")
+        CopyProgress progress = copier.progress();
+        stats.recordCopyProgress(progress);
+        if (progress.evicted() > 0) {
+            stats.notice("the new owners evicted " + Formatting.plural(progress.evicted(), "key")
                     + " during the copy: give them more memory");
         }
     }

@@ -6,62 +6,58 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * How a mover works.
+ * The options of a {@link Mover}.
  *
- * @param command what the history reports as the cause
- * @param throttle how much the copy and the removal may cost clients
- * @param nodes changes how nodes are reached
- * @param progress hears how it goes on
- * @param patience so long a hold waits for a late router. The deadline of a hold is three times that, and 3 s at least.
- * @param forced whether the move goes on if it shuts a router out, or if a target may not save its copy
- * @param saves whether the move waits until the copy is on the disks of the targets */
+ * @param command the command line recorded in the topology history
+ * @param throttle the load limits for copying and deleting
+ * @param nodes customizes the connection options
+ * @param progress the progress listener
+ * @param routerTimeout how long a hold waits for a slow router ({@code --patience}); the hold's deadline is three times
+ *     this, and at least 3 s
+ * @param forced whether to continue if a router would be fenced out or a target cannot persist its keys
+ * @param saves whether to wait until the targets have persisted the copied keys
+ */
 public record MoveOptions(
         String command,
         Throttle throttle,
         UnaryOperator<NodeOptions> nodes,
-        Progress progress,
-        Duration patience,
+        MoveListener progress,
+        Duration routerTimeout,
         boolean forced,
         boolean saves) {
 
-    /** The default throttle, no listener, and one second of patience. */
+    /** Returns options with the default throttle, no listener, and a router timeout of one second. */
     public static MoveOptions of(String command) {
         return new MoveOptions(
-                command, Throttle.DEFAULT, nodes -> nodes, new Progress() {}, Duration.ofSeconds(1), false, true);
+                command, Throttle.DEFAULT, nodes -> nodes, new MoveListener() {}, Duration.ofSeconds(1), false, true);
     }
 
-    /** These with another throttle. */
     public MoveOptions withThrottle(Throttle other) {
-        return new MoveOptions(command, other, nodes, progress, patience, forced, saves);
+        return new MoveOptions(command, other, nodes, progress, routerTimeout, forced, saves);
     }
 
-    /** These with another way to reach nodes. */
     public MoveOptions withNodes(UnaryOperator<NodeOptions> other) {
-        return new MoveOptions(command, throttle, other, progress, patience, forced, saves);
+        return new MoveOptions(command, throttle, other, progress, routerTimeout, forced, saves);
     }
 
-    /** These with another listener. */
-    public MoveOptions withProgress(Progress other) {
-        return new MoveOptions(command, throttle, nodes, other, patience, forced, saves);
+    public MoveOptions withProgress(MoveListener other) {
+        return new MoveOptions(command, throttle, nodes, other, routerTimeout, forced, saves);
     }
 
-    /** These with another patience. */
-    public MoveOptions withPatience(Duration other) {
+    public MoveOptions withRouterTimeout(Duration other) {
         return new MoveOptions(command, throttle, nodes, progress, other, forced, saves);
     }
 
-    /** These with or without force. */
     public MoveOptions withForce(boolean other) {
-        return new MoveOptions(command, throttle, nodes, progress, patience, other, saves);
+        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, other, saves);
     }
 
-    /** These with or without the wait for the disks. */
     public MoveOptions withSaving(boolean other) {
-        return new MoveOptions(command, throttle, nodes, progress, patience, forced, other);
+        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, forced, other);
     }
 
-    /** After so long any router ends a hold. */
-    Duration longestHold() {
-        return Duration.ofMillis(3 * Math.max(1000, patience.toMillis()));
+    /** Returns the time after which any router may abort a hold. */
+    Duration maxHold() {
+        return Duration.ofMillis(3 * Math.max(1000, routerTimeout.toMillis()));
     }
 }

@@ -2,9 +2,9 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.audit.Removal;
-import dev.clockwise.mover.move.Leftovers.Trust;
-import dev.clockwise.mover.move.Outcome.End;
+import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.move.LeftoverRemover.Trust;
+import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
@@ -17,184 +17,199 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the topology of a source under traffic, and takes the keys along. It may die at any moment: the next mover begins
- * anew. Its methods work on the calling thread, one call at a time. Only {@link #stop} is thread-safe.
+ * Reshards a fleet online: changes its topology and moves the affected keys. A mover may be killed at any point, and
+ * the next one starts over. Methods block the calling thread and must not run concurrently; only {@link #stop} is
+ * thread-safe.
  */
 public final class Mover implements AutoCloseable {
 
     private final TopologySource source;
     private final MoveOptions options;
     private final Environment environment;
-    private final Waits waits;
+    private final MoveWaiter waiter;
 
-    /** What the caller knew. A cancel is meant for its move. */
-    private final Revision first;
+    /** The revision when this mover was created. A cancel applies only to the move in progress then. */
+    private final Revision initialRevision;
 
-    private @Nullable EventLoops own;
+    private @Nullable EventLoops ownedLoops;
 
-    /** A mover in an environment that stays the caller's.  */
-    public Mover(TopologySource source, MoveOptions options, Environment environment, Waiting waiting) {
+    /** Creates a mover in an environment that the caller must close. */
+    public Mover(TopologySource source, MoveOptions options, Environment environment, ThreadBlocker blocker) {
         this.source = source;
         this.options = options;
         this.environment = environment;
-        this.waits = new Waits(environment, waiting);
-        this.first = source.current();
+        this.waiter = new MoveWaiter(environment, blocker);
+        this.initialRevision = source.current();
     }
 
-    /** A mover with an event loop of its own. The source stays the caller's. */
+    /** Creates a mover with its own event loop. The caller remains responsible for closing the source. */
     public static Mover open(TopologySource source, MoveOptions options) {
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         Mover mover = new Mover(source, options, loops, CompletableFuture::join);
-        mover.own = loops;
+        mover.ownedLoops = loops;
         return mover;
     }
 
     /**
-     * Moves the keys, and removes them at their old servers. It takes over from a move that is under way. If the source
-     * serves {@code after} already, it only finishes the removal. A replicated topology gets the replicas of {@code after}.
+     * Moves the keys and deletes them from their old servers, taking over any move in progress. If {@code after} is
+     * already the current topology, only finishes the cleanup. A replicated fleet gets the replication factor of
+     * {@code after}.
      *
-     * @param before what the source must still serve
+     * @param before the expected current topology
      * @throws IllegalArgumentException if a node has no Redis address
      */
-    public Outcome move(Topology before, Topology after) {
+    public MoveOutcome move(Topology before, Topology after) {
         return move(before, after, false);
     }
 
-    /** Like {@link #move}, and it begins replication if {@code after} has more than one replica. The two may be equal. */
-    public Outcome replicate(Topology before, Topology after) {
+    /**
+     * Like {@link #move}, but also enables replication if {@code after} has more than one replica. The topologies may
+     * be equal.
+     */
+    public MoveOutcome replicate(Topology before, Topology after) {
         return move(before, after, true);
     }
 
-    private Outcome move(Topology before, Topology after, boolean asked) {
+    private MoveOutcome move(Topology before, Topology after, boolean enableReplication) {
         MovingKeys owners = MovingKeys.of(before, after);
         return run(job -> {
-            Revision found = job.document().read();
-            if (!asked && found.storedReplicas() == 1) {
-                Removal.requireNoCopies(found.topology());
-                Removal.requireNoCopies(after);
+            Revision current = job.publisher().read();
+            if (!enableReplication && current.storedReplicas() == 1) {
+                StrayKeyRemoval.requireNoCopies(current.topology());
+                StrayKeyRemoval.requireNoCopies(after);
             }
-            MovingKeys moving = owners.withCopies(found.storedReplicas(), after.replicas());
-            if (LastMove.same(found.topology(), after) && found.storedReplicas() == after.replicas()) {
-                return end(job, End.MOVED, Cleanup.clear(job, found, Trust.in(before, after)));
+            MovingKeys moving = owners.withCopies(current.storedReplicas(), after.replicas());
+            if (LastMove.equalIgnoringEpoch(current.topology(), after)
+                    && current.storedReplicas() == after.replicas()) {
+                return outcome(job, Status.MOVED, Cleanup.abortAndCleanUp(job, current, Trust.of(before, after)));
             }
-            if (!LastMove.same(found.topology(), before)) {
-                return end(
-                        job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
+            if (!LastMove.equalIgnoringEpoch(current.topology(), before)) {
+                return outcome(
+                        job,
+                        Status.FAILED,
+                        job.publisher().describeChange(current) + ": plan the move again; nothing was changed");
             }
-            if (found.next().filter(next -> LastMove.same(next, after)).isEmpty()) {
-                Cleanup.clear(job, found, Trust.in(before, after))
-                        .ifPresent(problem -> job.tally().note("of the move before, " + problem));
+            if (current.next()
+                    .filter(next -> LastMove.equalIgnoringEpoch(next, after))
+                    .isEmpty()) {
+                Cleanup.abortAndCleanUp(job, current, Trust.of(before, after))
+                        .ifPresent(error -> job.stats().notice("cleanup of the previous move: " + error));
             }
-            Outcome outcome = finish(job, new Attempts(job, moving).run());
-            if (moving.isReplicated() && outcome.end() != End.OVERTAKEN) {
-                Cleanup.removal(job, () -> ReplicatedMove.forget(job, moving)).ifPresent(job.tally()::note);
+            MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
+            if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN) {
+                Cleanup.tryRemoval(job, () -> ReplicatedMove.deleteReplicationState(job, moving))
+                        .ifPresent(job.stats()::notice);
             }
             return outcome;
         });
     }
 
     /**
-     * Finds what a recovery of a replicated topology would lose. It changes no key and publishes nothing.
+     * Estimates what {@link #recover} would lose, without changing any key or publishing anything.
      *
-     * @throws IllegalStateException if the topology is not replicated, or a node does not answer
+     * @throws IllegalStateException if the topology is not replicated, or a node is unreachable
      */
-    public Loss surveyLoss() {
+    public RecoveryLoss assessLoss() {
         try {
-            return new Recovery(Job.of(source, environment, options, waits)).survey();
+            return new Recovery(MoveJob.of(source, environment, options, waiter)).assessLoss();
         } catch (MoveException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
     }
 
     /**
-     * Brings all nodes back into sync after more of them have lost their data than there are replicas. Each key keeps what the
-     * holder with data has that was in sync last. It fails if that would lose more than {@code accepted}.
+     * Brings all nodes back in sync after more of them have lost data than replication tolerates. Each key gets the
+     * value from its most recently in-sync holder. Fails if that would lose more than {@code accepted}.
      */
-    public Outcome recover(Loss accepted) {
-        Job job = Job.of(source, environment, options, waits);
+    public MoveOutcome recover(RecoveryLoss accepted) {
+        MoveJob job = MoveJob.of(source, environment, options, waiter);
         try {
             new Recovery(job).run(accepted);
-            return end(job, End.MOVED, Optional.empty());
+            return outcome(job, Status.MOVED, Optional.empty());
         } catch (MoveException e) {
-            return end(job, End.FAILED, e.getMessage() + "; run clockwise recover again");
+            return outcome(job, Status.FAILED, e.getMessage() + "; run clockwise recover again");
         }
     }
 
-    /** Ends the move that is under way, and removes its copies. Without one, it finishes the removal after the last. */
-    public Outcome cancel() {
+    /** Cancels the move in progress and deletes its copies. If there is none, finishes the last move's cleanup. */
+    public MoveOutcome cancel() {
         return cancel(false);
     }
 
-    private Outcome cancel(boolean forced) {
+    private MoveOutcome cancel(boolean forced) {
         return run(job -> {
-            Revision found = job.document().read();
-            if (first.next().isPresent() && !LastMove.same(found.topology(), first.topology())) {
-                return end(
+            Revision current = job.publisher().read();
+            if (initialRevision.next().isPresent()
+                    && !LastMove.equalIgnoringEpoch(current.topology(), initialRevision.topology())) {
+                return outcome(
                         job,
-                        End.OVERTAKEN,
-                        job.document().changed(found)
+                        Status.OVERTAKEN,
+                        job.publisher().describeChange(current)
                                 + ", so the new owners serve and nothing was cancelled: to go back, use --reverse");
             }
-            List<Topology> named = List.of(found.topology(), found.next().orElse(found.topology()));
-            return end(job, End.CANCELLED, Cleanup.clear(job, found, new Trust(named, forced)));
+            List<Topology> named = List.of(current.topology(), current.next().orElse(current.topology()));
+            return outcome(job, Status.CANCELLED, Cleanup.abortAndCleanUp(job, current, new Trust(named, forced)));
         });
     }
 
-    /** Like {@link #cancel()}. It also deletes at servers outside the fleet, and after a restart of a new owner. */
-    public Outcome cancelByForce() {
+    /** Like {@link #cancel()}, but also deletes on servers outside the fleet, and after a new owner has restarted. */
+    public MoveOutcome cancelByForce() {
         return cancel(true);
     }
 
     /**
-     * Cancels the move soon, and removes its copies. A second call ends that removal too. After the switch it is too late to
-     * cancel: then it ends the removal of the originals. It does not wait.
+     * Requests that the move be canceled and its copies deleted, without blocking. A second call also stops that
+     * cleanup. After the cutover, this only stops the deletion of the originals.
      */
     public void stop() {
-        waits.stop();
+        waiter.stop();
     }
 
-    private Outcome run(Function<Job, Outcome> work) {
-        Job job = Job.of(source, environment, options, waits);
+    private MoveOutcome run(Function<MoveJob, MoveOutcome> work) {
+        MoveJob job = MoveJob.of(source, environment, options, waiter);
         try {
             return work.apply(job);
         } catch (MoveException e) {
-            String state = job.document().isSwitchUnclear()
-                    ? "it is unknown whether the switch has happened: run the move again; no key is lost either way"
-                    : job.document().isUntouched()
+            String state = job.publisher().isCutoverInDoubt()
+                    ? "it is unknown whether the cutover has happened: run the move again; no key is lost"
+                            + " either way"
+                    : job.publisher().hasPublishedNothing()
                             ? "nothing was changed"
                             : "the old owners serve: run the move again, or cancel it";
-            return end(job, End.FAILED, e.getMessage() + "; " + state);
+            return outcome(job, Status.FAILED, e.getMessage() + "; " + state);
         }
     }
 
-    private Outcome finish(Job job, Attempts.Result result) {
-        if (result instanceof Attempts.Switched switched) {
+    private MoveOutcome finish(MoveJob job, MoveRetryLoop.Result result) {
+        if (result instanceof MoveRetryLoop.Switched switched) {
             Runnable removal =
-                    () -> Leftovers.removeOriginals(job, job.document().hold(), switched.originals()); // M9
-            return end(job, End.MOVED, Cleanup.removal(job, removal));
-        } else if (result instanceof Attempts.SwitchedWithFault switched) {
-            return end(job, End.MOVED, Cleanup.leftBecause(job, switched.fault()));
-        } else if (result instanceof Attempts.Cancelled cancelled) {
-            return end(job, End.CANCELLED, cancelled.leftovers());
-        } else if (result instanceof Attempts.Overtaken overtaken) {
-            return end(job, End.OVERTAKEN, overtaken.why());
+                    () -> LeftoverRemover.removeOriginals(job, job.publisher().hold(), switched.originals());
+            return outcome(job, Status.MOVED, Cleanup.tryRemoval(job, removal));
+        } else if (result instanceof MoveRetryLoop.SwitchedWithFault switched) {
+            return outcome(job, Status.MOVED, Cleanup.describeLeftovers(job, switched.fault()));
+        } else if (result instanceof MoveRetryLoop.Cancelled cancelled) {
+            return outcome(job, Status.CANCELLED, cancelled.leftovers());
+        } else if (result instanceof MoveRetryLoop.Overtaken overtaken) {
+            return outcome(job, Status.OVERTAKEN, overtaken.reason());
         }
-        return end(
-                job, End.FAILED, ((Attempts.Failed) result).problem().getMessage() + "; no key has changed its owner");
+        return outcome(
+                job,
+                Status.FAILED,
+                ((MoveRetryLoop.Failed) result).failure().getMessage() + "; no key has changed its owner");
     }
 
-    private Outcome end(Job job, End end, Optional<String> problem) {
-        return job.tally().outcome(end, problem.orElse(null), source.current());
+    private MoveOutcome outcome(MoveJob job, Status end, Optional<String> error) {
+        return job.stats().outcome(end, error.orElse(null), source.current());
     }
 
-    private Outcome end(Job job, End end, String problem) {
-        return end(job, end, Optional.of(problem));
+    private MoveOutcome outcome(MoveJob job, Status end, String error) {
+        return outcome(job, end, Optional.of(error));
     }
 
     @Override
     public void close() {
-        if (own != null) {
-            own.close();
+        if (ownedLoops != null) {
+            ownedLoops.close();
         }
     }
 }

@@ -2,13 +2,13 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.node.Backoff;
 import dev.clockwise.router.replication.Incarnation;
-import dev.clockwise.router.replication.Refill;
+import dev.clockwise.router.replication.Resync;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Outage;
@@ -25,8 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Refills all nodes that are not in sync, and ends all outages, even if some keys then have no complete copy. Routers never do that by themselves,
- * because it accepts a loss. It may die at any moment: the document keeps which holder was in sync last.
+ * Implements {@code clockwise recover}: resyncs all out-of-sync nodes and makes all keys available again, even those
+ * without a complete copy. Routers never do this automatically, because it accepts data loss. It is safe to interrupt,
+ * because the topology document records which holder was in sync last.
  */
 final class Recovery {
 
@@ -35,67 +36,69 @@ final class Recovery {
     /** Routers that publish during a recovery get this long to finish promoting the nodes. */
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 4_000);
 
-    /** Routers hold the writes for so long before their primaries change. */
-    private static final Duration HOLD = Duration.ofMillis(200);
+    /** How long routers hold writes before the primaries change. */
+    private static final Duration PROMOTION_HOLD = Duration.ofMillis(200);
 
-    private final Job job;
+    private final MoveJob job;
 
     /**
-     * A recovery from one document.
+     * The recovery plan for one revision.
      *
-     * @param joining the next document, in which the lost nodes are joining
-     * @param refilled whether a router has refilled them all. It is faster than a mover, which is throttled
+     * @param joining the next membership, in which the failed nodes are joining
+     * @param resynced whether a router has already resynced them; routers are not throttled, so they often finish first
      */
-    private record Plan(Revision found, Membership joining, boolean refilled, Loss loss) {}
+    private record Plan(Revision current, Membership joining, boolean resynced, RecoveryLoss loss) {}
 
-    Recovery(Job job) {
+    Recovery(MoveJob job) {
         this.job = job;
     }
 
-    Loss survey() {
-        return plan(job.document().read()).loss();
+    RecoveryLoss assessLoss() {
+        return plan(job.publisher().read()).loss();
     }
 
-    private Plan plan(Revision found) {
-        Replication section = found.then(found.topology())
+    private Plan plan(Revision current) {
+        Replication section = current.then(current.topology())
                 .replication()
                 .orElseThrow(() ->
                         new MoveException("the topology is not replicated, so there are no replicas to recover from:"
                                 + " begin replication with clockwise move --replicas 2"));
         Map<String, Incarnation> incarnations;
-        try (Servers servers = new Servers(job, found, all(found))) {
-            servers.silent().values().stream().findFirst().ifPresent(silence -> {
+        try (MoveConnections servers = new MoveConnections(job, current, allActive(current))) {
+            servers.unreachable().values().stream().findFirst().ifPresent(failure -> {
                 throw new MoveException(
-                        silence.getMessage() + "; a recovery needs every node: start a server there, even an empty"
+                        failure.getMessage() + "; a recovery needs every node: start a server there, even an empty"
                                 + " one, or give the node another address with clockwise topology apply");
             });
-            servers.requireApart(Set.of());
-            incarnations = new Replicas(job, servers).claim(found);
+            servers.requireDistinctPrimaries(Set.of());
+            incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
         }
-        Function<Member, Incarnation> now = member -> Objects.requireNonNull(incarnations.get(
-                MovingKeys.server(found.topology().node(member.id()).orElseThrow())));
+        Function<Member, Incarnation> incarnationOf = member -> Objects.requireNonNull(incarnations.get(
+                MovingKeys.server(current.topology().node(member.id()).orElseThrow())));
         List<Member> restarted = section.members().stream()
-                .filter(member -> !now.apply(member).name().equals(member.incarnation()))
+                .filter(member -> !incarnationOf.apply(member).name().equals(member.incarnation()))
                 .toList();
-        section = section.withFailed(found.topology(), restarted, found.version() + 1);
+        section = section.withFailed(current.topology(), restarted, current.version() + 1);
         for (Member member : restarted) {
             section = section.withRestarted(
-                    member.id(), now.apply(member).name(), now.apply(member).previous());
+                    member.id(),
+                    incarnationOf.apply(member).name(),
+                    incarnationOf.apply(member).previous());
         }
         Membership joining = Membership.of(
-                found.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
-        boolean refilled = section.outages().isEmpty()
+                current.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
+        boolean resynced = section.outages().isEmpty()
                 && section.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
-        return new Plan(found, joining, refilled, loss(joining));
+        return new Plan(current, joining, resynced, loss(joining));
     }
 
-    private static Sides all(Revision revision) {
+    private static Participants allActive(Revision revision) {
         List<Node> active =
                 revision.topology().nodes().stream().filter(Node::isActive).toList();
-        return new Sides(active, active);
+        return new Participants(active, active);
     }
 
-    private static Loss loss(Membership joining) {
+    private static RecoveryLoss loss(Membership joining) {
         Replication section = joining.section();
         Map<String, Member> members = new TreeMap<>();
         Stream.concat(
@@ -103,18 +106,19 @@ final class Recovery {
                         section.notInSync().stream())
                 .forEach(member -> members.putIfAbsent(member.id(), member));
         long latest = members.values().stream().mapToLong(Member::since).max().orElse(0);
-        ReplicaSet set = new ReplicaSet();
+        ReplicaSet replicaSet = new ReplicaSet();
         double restarted = 0;
         double outdated = 0;
         double gone = 0;
         for (int i = 0; i < KeyShares.SAMPLE && joining.mayLackCopies(); i++) {
-            if (set.load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
+            if (replicaSet
+                            .load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
                             .completeCopy()
                     != null) {
                 continue;
             }
-            Member best = set.entryOf(Objects.requireNonNull(set.bestCopy()));
-            Outage outage = set.outage();
+            Member best = replicaSet.entryOf(Objects.requireNonNull(replicaSet.bestCopy()));
+            Outage outage = replicaSet.outage();
             if (best.missing() == Member.Missing.ALL) {
                 gone++;
             } else if (best.since() == (outage == null ? latest : outage.since())) {
@@ -123,51 +127,51 @@ final class Recovery {
                 outdated++;
             }
         }
-        return new Loss(
+        return new RecoveryLoss(
                 List.copyOf(members.values()),
                 restarted / KeyShares.SAMPLE,
                 outdated / KeyShares.SAMPLE,
                 gone / KeyShares.SAMPLE);
     }
 
-    void run(Loss accepted) {
+    void run(RecoveryLoss accepted) {
         for (int tries = 1; ; tries++) {
             try {
-                Plan plan = plan(job.document().read());
+                Plan plan = plan(job.publisher().read());
                 if (plan.loss().affected() > accepted.affected() || plan.loss().gone() > accepted.gone()) {
-                    throw new MoveException("more is lost by now than was accepted");
+                    throw new MoveException("the data loss is now greater than what was accepted");
                 }
                 if (!plan.loss().isNothingToDo()) {
-                    promote(plan.refilled() ? plan.found() : refill(plan.joining()));
+                    promote(plan.resynced() ? plan.current() : resync(plan.joining()));
                 }
                 return;
             } catch (MoveException e) {
                 if (!e.isRetryable() || tries == MAX_ATTEMPTS) {
                     throw e;
                 }
-                job.tally().note("the recovery begins again: " + e.getMessage());
-                job.waits().pause(RETRY_BACKOFF.delay(tries));
+                job.stats().notice("restarting the recovery: " + e.getMessage());
+                job.waiter().pause(RETRY_BACKOFF.delay(tries));
             }
         }
     }
 
-    /** Returns the document in which the nodes are promoting. */
-    private Revision refill(Membership joining) {
-        job.tally().step(Step.BEGIN);
-        Revision begun = job.document().publish(joining.revision());
-        job.tally().step(Step.COPY);
-        try (Servers servers = new Servers(job, begun, all(begun))) {
-            new Replicas(job, servers).refill(joining, Refill.OnLoss.USE_BEST_COPY);
+    /** Resyncs the nodes, and returns the revision that marks them as promoting. */
+    private Revision resync(Membership joining) {
+        job.stats().beginStep(Step.BEGIN);
+        Revision started = job.publisher().publish(joining.revision());
+        job.stats().beginStep(Step.COPY);
+        try (MoveConnections servers = new MoveConnections(job, started, allActive(started))) {
+            new ReplicationSteps(job, servers).resync(joining, Resync.OnLoss.USE_BEST_COPY);
         }
-        job.tally().step(Step.SWITCH);
-        return job.document()
-                .publish(begun.thenMembers(
+        job.stats().beginStep(Step.SWITCH);
+        return job.publisher()
+                .publish(started.thenMembers(
                         joining.section().withNotInSync(member -> member.withState(Member.State.PROMOTING))));
     }
 
     private void promote(Revision hold) {
-        job.waits().pause(HOLD);
-        job.document()
+        job.waiter().pause(PROMOTION_HOLD);
+        job.publisher()
                 .publish(hold.thenMembers(
                         hold.replication().orElseThrow().withPromoted(hold.topology(), hold.version() + 1, true)));
     }

@@ -4,14 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Sides;
-import dev.clockwise.mover.preflight.Finding;
-import dev.clockwise.mover.preflight.ReplicaStates;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.preflight.SyncStateChecks;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.replication.Incarnation;
-import dev.clockwise.router.replication.Refill;
+import dev.clockwise.router.replication.Resync;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -28,48 +28,48 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * K14: one attempt to move keys that have replicas, before the move or after it. Routers copy each write to the key's new
- * holders too, so one refill and one switch are enough. At any doubt it throws {@link MoveException}, and the {@link Mover}
- * begins again.
+ * One attempt to move keys that are replicated before or after the move (rule K14). Routers also replicate each write
+ * to the key's new holders, so one resync and one cutover suffice. Any failure throws {@link MoveException}, and the
+ * {@link Mover} starts over.
  */
 final class ReplicatedMove implements Cutover.Copy {
 
-    /** When all routers hold the commands, those in flight get so long to reach their replicas. */
-    private static final Duration DRAIN = Duration.ofMillis(50);
+    /** The time allowed for in-flight writes to reach their replicas once all routers are holding new commands. */
+    private static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
-    private final Job job;
-    private final Document document;
-    private final Revision begun;
+    private final MoveJob job;
+    private final MovePublisher publisher;
+    private final Revision startRevision;
     private final Membership membership;
-    private final Servers servers;
-    private final Replicas replicas;
+    private final MoveConnections servers;
+    private final ReplicationSteps replicas;
     private final FenceBarrier barrier;
 
-    /** Whether this move begins replication. Routers of the version before it copy nothing. */
-    private final boolean first;
+    /** If set, routers that are still on the previous version do not replicate at all. */
+    private final boolean enablesReplication;
 
-    private ReplicatedMove(Job job, Revision begun, Membership membership, Servers servers) {
+    private ReplicatedMove(MoveJob job, Revision startRevision, Membership membership, MoveConnections servers) {
         this.job = job;
-        this.document = job.document();
-        this.begun = begun;
+        this.publisher = job.publisher();
+        this.startRevision = startRevision;
         this.membership = membership;
         this.servers = servers;
-        this.replicas = new Replicas(job, servers);
-        this.first = begun.storedReplicas() == 1;
-        // A router that does not follow may be too old to read the document, and would then pass a server without a
-        // fence.
-        this.barrier = new FenceBarrier(first ? job.withoutForce() : job, servers);
+        this.replicas = new ReplicationSteps(job, servers);
+        this.enablesReplication = startRevision.storedReplicas() == 1;
+        // Never force this: a lagging router may be too old to parse the document, and could then use a server that has
+        // lost its fence.
+        this.barrier = new FenceBarrier(enablesReplication ? job.withoutForce() : job, servers);
     }
 
-    /** Returns after the switch. */
-    static void attempt(Job job, Revision found, MovingKeys moving) {
-        Sides sides = Sides.of(moving).inSyncBy(found);
-        job.tally().step(Step.BEGIN);
-        Revision copying = found.thenCopying(moving.after().topology());
+    /** Runs the attempt, and returns after the cutover. */
+    static void attempt(MoveJob job, Revision current, MovingKeys moving) {
+        Participants participants = Participants.of(moving).inSyncUnder(current);
+        job.stats().beginStep(Step.BEGIN);
+        Revision copying = current.thenCopying(moving.after().topology());
         Map<String, Incarnation> incarnations;
-        try (Servers servers = new Servers(job, found, sides)) {
-            servers.requireApart(Set.of());
-            incarnations = new Replicas(job, servers).claim(found);
+        try (MoveConnections servers = new MoveConnections(job, current, participants)) {
+            servers.requireDistinctPrimaries(Set.of());
+            incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
         }
         boolean mixedFormats = incarnations.values().stream()
                         .map(Incarnation::dumpFormat)
@@ -79,41 +79,43 @@ final class ReplicatedMove implements Cutover.Copy {
         copying = copying.withReplication(
                 Optional.of(section(copying, incarnations, job.options().forced())));
         Membership membership = Membership.of(copying);
-        Revision begun = Cutover.begin(job, copying);
-        try (Servers servers = new Servers(job, begun, sides)) {
-            new ReplicatedMove(job, begun, membership, servers).run(mixedFormats);
+        Revision startRevision = Cutover.begin(job, copying);
+        try (MoveConnections servers = new MoveConnections(job, startRevision, participants)) {
+            new ReplicatedMove(job, startRevision, membership, servers).run(mixedFormats);
         }
     }
 
-    /** The section for a move. A server that stays keeps its state. */
-    private static Replication section(Revision copying, Map<String, Incarnation> found, boolean forced) {
+    /** Builds the replication section for the move. Servers that stay keep their sync state. */
+    private static Replication section(Revision copying, Map<String, Incarnation> incarnations, boolean forced) {
         Topology before = copying.topology();
         Topology after = copying.next().orElseThrow();
         Function<Node, Member> fresh = node -> Member.inSync(
                 node.id(),
-                Objects.requireNonNull(found.get(MovingKeys.server(node))).name(),
+                Objects.requireNonNull(incarnations.get(MovingKeys.server(node)))
+                        .name(),
                 copying.version());
-        Replication present = copying.replication()
+        Replication currentSection = copying.replication()
                 .filter(section -> section.replicas() > 1)
                 .orElseGet(() ->
                         Replication.of(before, 1, active(before).map(fresh).toList()));
-        for (Finding finding : ReplicaStates.check(before, present, after)) {
-            if (finding.level() == Finding.Level.REFUSED || (finding.level() == Finding.Level.RISK && !forced)) {
+        for (PreflightFinding finding : SyncStateChecks.check(before, currentSection, after)) {
+            if (finding.level() == PreflightFinding.Level.REFUSED
+                    || (finding.level() == PreflightFinding.Level.RISK && !forced)) {
                 throw new MoveException(finding.text());
             }
         }
         Map<String, Member> byServer = new HashMap<>();
         for (Node node : active(before).toList()) {
-            Member member = present.member(node.id()).orElseThrow();
+            Member member = currentSection.member(node.id()).orElseThrow();
             byServer.put(MovingKeys.server(node), member);
             if (member.isInSync()
                     && !member.incarnation().equals(fresh.apply(node).incarnation())) {
                 throw new MoveException(
-                        AsyncNodeClient.name(node) + " has restarted or was flushed, and no router has failed it"
+                        AsyncNodeClient.describe(node) + " has restarted or was flushed, and no router has failed it"
                                 + " over: start a router, or run clockwise recover");
             }
         }
-        return present.movingTo(active(after)
+        return currentSection.movingTo(active(after)
                 .map(node -> {
                     Member known = byServer.get(MovingKeys.server(node));
                     return known == null
@@ -128,97 +130,100 @@ final class ReplicatedMove implements Cutover.Copy {
     }
 
     private void run(boolean mixedFormats) {
-        job.waits().meanwhile(this::lookAround);
+        job.waiter().setPeriodicTask(this::checkLiveness);
         requireRouters();
         if (mixedFormats) {
             replicas.requireCurrentRouters();
         }
-        job.tally().step(Step.CLEAN);
-        barrier.againstMovers(begun.version()); // M2
-        if (first && !barrier.againstRouters(begun.version(), begun.version())) {
-            throw MoveException.retryable("a router has not heard of the move");
+        job.stats().beginStep(Step.CLEAN);
+        barrier.fenceOldMovers(startRevision.version());
+        if (enablesReplication && !barrier.fenceOldRouters(startRevision.version(), startRevision.version())) {
+            throw MoveException.retryable("a router has not seen the move");
         }
-        job.tally().step(Step.COPY);
-        replicas.refill(membership, Refill.OnLoss.USE_BEST_COPY);
-        job.waits().meanwhile(this::lookAround);
-        if (begun.nextStoredReplicas() == 1) {
+        job.stats().beginStep(Step.COPY);
+        replicas.resync(membership, Resync.OnLoss.USE_BEST_COPY);
+        job.waiter().setPeriodicTask(this::checkLiveness);
+        if (startRevision.nextStoredReplicas() == 1) {
             new Durability(job).ensure(servers.sources(), servers.targets());
         }
-        barrier.prepareHold(begun.version());
-        if (!new Cutover(job, servers, barrier, begun.version()).run(this)) {
-            throw new MoveException("routers heard late of each of " + Cutover.MAX_HOLDS + " holds: raise --patience");
+        barrier.prepareHold(startRevision.version());
+        if (!new Cutover(job, servers, barrier, startRevision.version()).run(this)) {
+            throw new MoveException(
+                    "routers received each of " + Cutover.MAX_HOLDS + " holds too late: raise --patience");
         }
     }
 
     private void requireRouters() {
         try {
-            barrier.requireRouters(begun.version());
+            barrier.requireRouters(startRevision.version());
         } catch (MoveException e) {
-            if (!first || job.waits().isStopped() || !document.isStill(begun)) {
+            if (!enablesReplication || job.waiter().isStopped() || !publisher.isCurrent(startRevision)) {
                 throw e;
             }
             throw new MoveException(
-                    e.getMessage() + " (replication cannot be forced: each router must be of a release that has it,"
-                            + " and must not have the policy reroute)",
+                    e.getMessage() + " (--force does not apply to enabling replication: every router must run a release"
+                            + " that supports it, and must not have the policy reroute)",
                     e);
         }
     }
 
     @Override
     public Duration catchUp() {
-        return DRAIN;
+        return DRAIN_TIME;
     }
 
-    /** K13. The new holders get all writes under the hold too, so nothing is left to copy. */
+    /** Only waits for in-flight writes. The new holders receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        job.waits().pause(DRAIN);
+        job.waiter().pause(DRAIN_TIME);
         if (holding.nextStoredReplicas() == 1) {
-            // No router will enter the next version. A late copy must not overwrite a write under it.
-            replicas.enter(membership.withVersion(holding.version() + 1));
+            // Without replication, no router raises the servers' version. Raise it here, so that a delayed copy cannot
+            // overwrite a newer write.
+            replicas.enterVersion(membership.withVersion(holding.version() + 1));
         }
         return true;
     }
 
     @Override
     public void release(Revision holding) {
-        document.publish(holding.thenCopying(holding.next().orElseThrow()));
+        publisher.publish(holding.thenCopying(holding.next().orElseThrow()));
     }
 
-    private void lookAround() {
-        document.requireStill(document.own());
+    private void checkLiveness() {
+        publisher.requireCurrent(publisher.lastPublished());
         servers.keepAlive();
     }
 
-    /** Deletes the state of replication at the servers that no longer take part in it. A silent server keeps it. */
-    static void forget(Job job, MovingKeys moving) {
-        Revision plain = job.document().read();
-        if (plain.next().isPresent()) {
+    /** Deletes the replication state from reachable servers that no longer replicate. */
+    static void deleteReplicationState(MoveJob job, MovingKeys moving) {
+        Revision stable = job.publisher().read();
+        if (stable.next().isPresent()) {
             return;
         }
-        Set<String> members = plain.replication().isEmpty()
+        Set<String> members = stable.replication().isEmpty()
                 ? Set.of()
-                : active(plain.topology()).map(MovingKeys::server).collect(Collectors.toSet());
-        List<Node> others = Sides.of(moving).all().stream()
+                : active(stable.topology()).map(MovingKeys::server).collect(Collectors.toSet());
+        List<Node> others = Participants.of(moving).all().stream()
                 .filter(node -> !members.contains(MovingKeys.server(node)))
                 .toList();
-        try (Servers servers = new Servers(job, plain, new Sides(others, List.of()))) {
-            job.waits()
-                    .toTheEnd(CompletableFuture.allOf(servers.all().stream()
-                            .map(line -> forget(line, plain).handle((done, problem) -> true))
+        try (MoveConnections servers = new MoveConnections(job, stable, new Participants(others, List.of()))) {
+            job.waiter()
+                    .awaitIgnoringStop(CompletableFuture.allOf(servers.all().stream()
+                            .map(client ->
+                                    deleteReplicationState(client, stable).handle((done, error) -> true))
                             .toArray(CompletableFuture<?>[]::new)));
         }
     }
 
-    /** Another address may name a member's server. */
-    private static CompletableFuture<?> forget(AsyncNodeClient line, Revision plain) {
-        return line.ask("HGET", ReservedKeys.REPLICATION, "incarnation").thenCompose(name -> {
-            boolean inUse = plain.replication().stream()
+    /** Deletes one server's state, unless it is a current member under another address. */
+    private static CompletableFuture<?> deleteReplicationState(AsyncNodeClient client, Revision stable) {
+        return client.execute("HGET", ReservedKeys.REPLICATION, "incarnation").thenCompose(name -> {
+            boolean inUse = stable.replication().stream()
                     .flatMap(section -> section.members().stream())
                     .anyMatch(member -> member.incarnation().equals(name.toString()));
             return inUse
                     ? CompletableFuture.completedFuture(name)
-                    : line.ask(Stream.concat(
+                    : client.execute(Stream.concat(
                                     Stream.of("UNLINK"),
                                     ReservedKeys.ALL.stream().filter(key -> key.startsWith(ReservedKeys.REPLICATION)))
                             .toList());

@@ -1,12 +1,12 @@
 package dev.clockwise.mover.move;
 
-/** The steps of a move, in their usual order. A step may be left out, or come again. */
+/** The steps of a move, in their usual order. A step may be skipped or repeated. */
 public enum Step {
-    /** The document is to say that keys are copied. */
+    /** The start of the move is published. */
     BEGIN,
-    /** Earlier movers are shut out, and old values are deleted at the targets. */
+    /** Earlier movers are fenced out, and stale values are deleted from the targets. */
     CLEAN,
-    /** Keys are copied while their present owners serve them. */
+    /** Keys are copied while their current owners serve them. */
     COPY,
     /** The copy is compared with the original. */
     COMPARE,
@@ -14,16 +14,16 @@ public enum Step {
     PERSIST,
     /** Big keys that keep changing are copied while their writes wait. */
     PAUSE,
-    /** Routers are to hold the commands for all keys that move. */
+    /** Routers pause the commands for all moving keys. */
     HOLD,
-    /** Routers confirm the hold, and late ones are shut out. */
+    /** Routers confirm the hold, and lagging ones are fenced out. */
     SEAL,
     /** The last changes are copied. */
     LAST_COPY,
-    /** The document is to name the new owners. */
+    /** The cutover: the new topology is published. */
     SWITCH,
     /** Keys are deleted at the servers that do not own them. */
     REMOVE,
-    /** The document is to end the move without a switch. */
+    /** The cancellation of the move is published. */
     CANCEL
 }

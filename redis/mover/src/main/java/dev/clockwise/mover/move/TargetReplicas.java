@@ -8,61 +8,61 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Waits until Redis' own replicas of the targets have the copy. Else a failover there would lose it. */
+/** Waits until the targets' own Redis replicas have the copied keys, which a failover would otherwise lose. */
 final class TargetReplicas {
 
-    private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern REPLICA = Pattern.compile("ip=([^,]*),port=(\\d+),state=(\\w+),offset=(\\d{1,18}).*");
 
-    private final Job job;
+    private final MoveJob job;
     private final List<AsyncNodeClient> targets;
     private final List<InfoReply> before;
 
-    /** Counts the replicas. A copy can overflow a replica's output buffer, and then its primary lists it no more. */
-    TargetReplicas(Job job, List<AsyncNodeClient> targets) {
+    /** Records the initial replica counts, because a copy can overflow a replica's output buffer and disconnect it. */
+    TargetReplicas(MoveJob job, List<AsyncNodeClient> targets) {
         this.job = job;
         this.targets = targets;
-        before = job.waits().each(targets, line -> line.info("replication"));
+        before = job.waiter().awaitAll(targets, client -> client.info("replication"));
     }
 
-    /** Returns when each target has as many replicas as before, and they have all that it has now. */
+    /** Waits until each target has its initial number of replicas, and they have reached its current offset. */
     void await() {
-        Waits waits = job.waits();
-        List<InfoReply> first = waits.each(targets, line -> line.info("replication"));
-        long start = waits.nanoTime();
+        MoveWaiter waiter = job.waiter();
+        List<InfoReply> first = waiter.awaitAll(targets, client -> client.info("replication"));
+        long start = waiter.nanoTime();
         for (int i = 0; i < targets.size(); i++) {
             AsyncNodeClient target = targets.get(i);
             long expected = connected(before.get(i));
             long written = first.get(i).number("master_repl_offset");
-            for (String late = late(first.get(i), written, expected);
-                    !late.isEmpty();
-                    late = late(waits.await(target.info("replication")), written, expected)) {
-                if (waits.since(start).compareTo(PATIENCE) > 0) {
-                    giveUp(
+            for (String lagging = findLaggingReplica(first.get(i), written, expected);
+                    !lagging.isEmpty();
+                    lagging = findLaggingReplica(waiter.await(target.info("replication")), written, expected)) {
+                if (waiter.since(start).compareTo(TIMEOUT) > 0) {
+                    onTimeout(
                             job,
-                            late + " of node " + target.node().quotedId() + " lacks the copy after "
-                                    + PATIENCE.toSeconds() + " s");
+                            lagging + " of node " + target.node().quotedId() + " lacks the copy after "
+                                    + TIMEOUT.toSeconds() + " s");
                     break;
                 }
-                waits.pause(POLL);
+                waiter.pause(POLL_INTERVAL);
             }
         }
     }
 
-    private static void giveUp(Job job, String problem) {
+    private static void onTimeout(MoveJob job, String message) {
         if (!job.options().forced()) {
-            throw new MoveException(problem + ": repair or detach it and run the move again, or add --force");
+            throw new MoveException(message + ": repair or detach it and run the move again, or add --force");
         }
-        job.tally().note(problem);
+        job.stats().notice(message);
     }
 
     private static long connected(InfoReply info) {
         return info.number("connected_slaves");
     }
 
-    /** Names a replica that has not acknowledged this offset; empty if there is none. */
-    private static String late(InfoReply info, long offset, long expected) {
+    /** Describes a replica that has not acknowledged the offset, or returns an empty string. */
+    private static String findLaggingReplica(InfoReply info, long offset, long expected) {
         for (String field : info.fields().values()) {
             Matcher replica = REPLICA.matcher(field);
             if (replica.matches()

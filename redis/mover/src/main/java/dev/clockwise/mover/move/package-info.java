@@ -1,9 +1,10 @@
 /**
- * Carries out a change of the topology under traffic. {@code Move} is the protocol, rule by rule: begin to read there.
- * {@code Mover} is the entry point: it runs moves until one ends, and gives an {@code Outcome}.
+ * Online resharding. {@link dev.clockwise.mover.move.Mover} is the entry point, and {@code Move} and {@code Cutover}
+ * implement the protocol.
  *
- * <p>{@code Document} publishes. {@code Servers} has the lines, {@code FenceBarrier} shuts late connections out, {@code Durability}
- * waits for the disks, and {@code Leftovers} removes old keys. All of them wait through {@code Waits}.
+ * <p>{@code MovePublisher} updates the topology store, {@code MoveConnections} holds the server connections,
+ * {@code FenceBarrier} fences out outdated processes, {@code Durability} waits for persistence, and
+ * {@code LeftoverRemover} deletes the old keys. All blocking goes through {@code MoveWaiter}.
  */
 @NullMarked
 package dev.clockwise.mover.move;

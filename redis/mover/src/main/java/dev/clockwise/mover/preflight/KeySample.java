@@ -3,7 +3,7 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A look at the first keys of a server. To look at all would take about as long as the move. So the walk goes further only
- * if small keys do not explain the server's memory: then there are big ones.
+ * A sample of a server's keys, used to estimate the size of a move. A full scan would take about as long as the move,
+ * so the sample is extended only if small keys do not account for the server's memory, which suggests big keys.
  */
 final class KeySample {
 
-    private static final int USUAL = 1_000;
-    private static final int SEARCH = 1_000_000;
+    private static final int DEFAULT_SAMPLE_KEYS = 1_000;
+    private static final int BIG_KEY_SEARCH_KEYS = 1_000_000;
     private static final long UNEXPLAINED_BYTES = 8 << 20;
 
     private final BlockingNodeClient client;
@@ -29,43 +29,43 @@ final class KeySample {
     private final String server;
     private final long total;
 
-    /** The servers that take part. The first of them among a key's holders counts the key. */
+    /** The source servers. A replicated key is counted only by the first of them in its preference list. */
     private final Set<String> sources;
 
-    /** The keys seen that are copied, by the server that takes them. */
+    /** The number of sampled keys that move, by target server. */
     private final Map<String, Long> leaving = new HashMap<>();
 
     private final List<BigKey> big = new ArrayList<>();
-    private long inTheWay;
-    private double smallBytes;
+    private long conflicting;
+    private double meanSmallKeyBytes;
 
-    /** Nothing is asked yet. The server has {@code total} keys. */
-    KeySample(BlockingNodeClient client, MovingKeys moving, Sides sides, long total) {
-        this.sources = sides.sources().stream().map(MovingKeys::server).collect(Collectors.toSet());
+    /** Creates an empty sample for a server with {@code total} keys. */
+    KeySample(BlockingNodeClient client, MovingKeys moving, Participants participants, long total) {
+        this.sources = participants.sources().stream().map(MovingKeys::server).collect(Collectors.toSet());
         this.client = client;
         this.moving = moving;
         this.server = MovingKeys.server(client.node());
         this.total = total;
     }
 
-    /** Walks. The server's keys take {@code bytes} of memory. */
-    void take(long bytes, boolean allKeys) {
+    /** Takes the sample. {@code bytes} is the server's dataset size. */
+    void scan(long bytes, boolean allKeys) {
         List<byte[]> first = client.nextKeys();
-        smallBytes = client.await("MEMORY", sizes(first)).stream()
+        meanSmallKeyBytes = client.await("MEMORY", sizes(first)).stream()
                 .mapToLong(size -> size instanceof Value.Number number ? number.number() : 0)
-                .filter(size -> size <= BigKey.BYTES)
+                .filter(size -> size <= BigKey.THRESHOLD_BYTES)
                 .average()
                 .orElse(0);
         count(first);
-        boolean unexplained = bytes - smallBytes * total > Math.max(UNEXPLAINED_BYTES, bytes / 10);
-        while (client.hasKeys(allKeys ? Long.MAX_VALUE : unexplained ? SEARCH : USUAL)) {
+        boolean unexplained = bytes - meanSmallKeyBytes * total > Math.max(UNEXPLAINED_BYTES, bytes / 10);
+        while (client.hasMoreKeys(allKeys ? Long.MAX_VALUE : unexplained ? BIG_KEY_SEARCH_KEYS : DEFAULT_SAMPLE_KEYS)) {
             count(client.nextKeys());
         }
     }
 
     private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
         List<CompletableFuture<Value>> sizes = keys.stream()
-                .map(key -> client.line().ask("MEMORY", "USAGE", key))
+                .map(key -> client.async().execute("MEMORY", "USAGE", key))
                 .toList();
         return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> sizes.stream().map(CompletableFuture::join).toList());
@@ -81,10 +81,10 @@ final class KeySample {
                     copied.add(key);
                 }
             } else if (targets.contains(server)) {
-                inTheWay++;
+                conflicting++;
             }
         }
-        big.addAll(client.await("EVAL", BigKey.among(client.line(), copied)));
+        big.addAll(client.await("EVAL", BigKey.findAmong(client.async(), copied)));
     }
 
     private boolean isSource(byte[] key) {
@@ -94,52 +94,55 @@ final class KeySample {
                 .anyMatch(server::equals);
     }
 
-    /** The servers that gain a key. */
+    /** Returns the servers that gain a key. */
     private List<String> targets(byte[] key) {
         List<String> holders = moving.fromServers(key);
         return moving.toServers(key).stream()
-                .filter(each -> !holders.contains(each))
+                .filter(candidate -> !holders.contains(candidate))
                 .toList();
     }
 
-    /** Whether all keys were seen. Else the figures are estimates. */
-    boolean isWhole() {
-        return client.sawAll();
+    /** Returns whether all keys were scanned. If not, the counts are estimates. */
+    boolean isComplete() {
+        return client.isScanComplete();
     }
 
-    /** The big keys seen that the move copies. */
+    /** Returns the sampled big keys that the move copies. */
     List<BigKey> bigToCopy() {
         return big.stream().filter(key -> !targets(key.key()).isEmpty()).toList();
     }
 
-    /** The big keys seen that the move copies, or that have replicas after it. */
+    /** Returns the sampled big keys that the move copies or that are replicated after it. */
     List<BigKey> big() {
         return big;
     }
 
-    /** So many keys lie here already, although the server is yet to gain them. */
-    long inTheWay() {
-        return scaled(inTheWay);
+    /**
+     * Returns the number of moving keys that already exist on this server as their target, and that the move would
+     * delete.
+     */
+    long conflictingKeys() {
+        return extrapolate(conflicting);
     }
 
-    long bytesInTheWay() {
-        return Math.round(inTheWay() * smallBytes);
+    long conflictingBytes() {
+        return Math.round(conflictingKeys() * meanSmallKeyBytes);
     }
 
     long keysTo(Node target) {
-        return scaled(leaving.getOrDefault(MovingKeys.server(target), 0L));
+        return extrapolate(leaving.getOrDefault(MovingKeys.server(target), 0L));
     }
 
     long bytesTo(Node target) {
-        String there = MovingKeys.server(target);
-        return Math.round(keysTo(target) * smallBytes)
+        String targetServer = MovingKeys.server(target);
+        return Math.round(keysTo(target) * meanSmallKeyBytes)
                 + big.stream()
-                        .filter(key -> targets(key.key()).contains(there))
+                        .filter(key -> targets(key.key()).contains(targetServer))
                         .mapToLong(BigKey::bytes)
                         .sum();
     }
 
-    private long scaled(long seen) {
-        return isWhole() || seen == 0 ? seen : Math.round((double) seen * total / client.seen());
+    private long extrapolate(long seen) {
+        return isComplete() || seen == 0 ? seen : Math.round((double) seen * total / client.scannedKeys());
     }
 }

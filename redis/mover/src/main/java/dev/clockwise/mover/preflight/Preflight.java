@@ -4,10 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Copied;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -34,41 +34,41 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a move will cost, and what stands against it.
+ * The estimated size of a move and the problems found before it.
  *
- * @param keys so many keys move; a key counts once for each server that gains it
- * @param bytes they take about so much memory
- * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
- * @param bigKeys the big keys whose writes may have to wait, the slowest first
- * @param gains what each server gains, if it gains anything
- * @param findings the heaviest first
+ * @param keys the number of keys to copy, counting a key once for each server that gains it
+ * @param bytes their approximate memory usage
+ * @param exact whether every key was scanned; otherwise {@code keys} is an estimate and there may be more big keys
+ * @param bigKeys the big keys whose writes may be paused, slowest first
+ * @param gains the data that each target receives
+ * @param findings the findings, most severe first
  */
 public record Preflight(
-        long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Gain> gains, List<Finding> findings) {
+        long keys, long bytes, boolean exact, List<BigKey> bigKeys, List<Gain> gains, List<PreflightFinding> findings) {
 
-    /** A node gains so many keys, which take about so many bytes of memory. */
+    /** The number of keys that a node receives, and their approximate memory usage. */
     public record Gain(Node node, long keys, long bytes) {}
 
-    /** A server that one of so many last versions names may hold leftovers of a move. */
-    private static final int RECENT = 4;
+    /** A server listed in one of this many recent versions may have leftovers of a move. */
+    private static final int RECENT_VERSIONS = 4;
 
     /**
-     * Asks the servers that are sources or targets, side by side. A node that is not in sync is not asked.
+     * Checks all in-sync sources and targets concurrently.
      *
-     * @param present what the source serves
-     * @param allKeys whether to look at every key in place of a sample
-     * @param options changes how nodes are reached
+     * @param current the current revision
+     * @param allKeys whether to scan every key instead of a sample
+     * @param options customizes the connection options
      * @throws IllegalArgumentException if a node has no Redis address
      */
     public static Preflight of(
             TopologySource source,
-            Revision present,
+            Revision current,
             Topology after,
             boolean allKeys,
             UnaryOperator<NodeOptions> options) {
-        int replicas = Math.max(present.topology().replicas(), after.replicas());
-        if (present.storedReplicas() > 1 || replicas == 1) {
-            return ofReplication(source, present, after, allKeys, options);
+        int replicas = Math.max(current.topology().replicas(), after.replicas());
+        if (current.storedReplicas() > 1 || replicas == 1) {
+            return ofReplication(source, current, after, allKeys, options);
         }
         return new Preflight(
                 0,
@@ -76,8 +76,8 @@ public record Preflight(
                 false,
                 List.of(),
                 List.of(),
-                List.of(new Finding(
-                        Finding.Level.REFUSED,
+                List.of(new PreflightFinding(
+                        PreflightFinding.Level.REFUSED,
                         "copies",
                         "replicas: " + replicas
                                 + " is set without replication, and this move would keep each key on one node: run clockwise move --replicas "
@@ -87,49 +87,49 @@ public record Preflight(
     /** Like {@link #of}, for a move that may begin replication. */
     public static Preflight ofReplication(
             TopologySource source,
-            Revision present,
+            Revision current,
             Topology after,
             boolean allKeys,
             UnaryOperator<NodeOptions> options) {
         MovingKeys moving =
-                MovingKeys.of(present.topology(), after).withCopies(present.storedReplicas(), after.replicas());
-        Sides sides = Sides.of(moving).inSyncBy(present);
-        Map<String, Survey> surveys = new ConcurrentHashMap<>();
-        List<Finding> findings = new CopyOnWriteArrayList<>(ofDocuments(present, moving));
-        try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
-            BlockingNodeClient.each(sides.all(), node -> {
+                MovingKeys.of(current.topology(), after).withCopies(current.storedReplicas(), after.replicas());
+        Participants participants = Participants.of(moving).inSyncUnder(current);
+        Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
+        List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
+        try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
+            BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
                 String server = MovingKeys.server(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
-                    surveys.put(server, Survey.of(client, present, moving, sides, allKeys));
+                    surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys));
                 } catch (MoveException e) {
-                    findings.add(noAnswer(node, String.valueOf(e.getMessage())));
+                    findings.add(unreachableFinding(node, String.valueOf(e.getMessage())));
                 }
             });
-            if (surveys.size() == sides.all().size()) {
-                findings.addAll(SharedServers.check(nodes, moving, new TreeMap<>(surveys).values()));
+            if (surveys.size() == participants.all().size()) {
+                findings.addAll(ServerAliasCheck.check(nodes, moving, new TreeMap<>(surveys).values()));
             }
         }
-        // With a wrong address, other findings may only be its effects.
-        if (surveys.size() < sides.all().size()
+        // With a wrong address, further findings may only be symptoms.
+        if (surveys.size() < participants.all().size()
                 || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
             return new Preflight(0, 0, false, List.of(), List.of(), List.of()).with(findings);
         }
-        Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
-        List<Survey> sources = sides.sources().stream().map(survey).toList();
-        List<Survey> targets = sides.targets().stream().map(survey).toList();
-        findings.addAll(new Checks(
-                        present,
+        Function<Node, ServerSurvey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
+        List<ServerSurvey> sources = participants.sources().stream().map(survey).toList();
+        List<ServerSurvey> targets = participants.targets().stream().map(survey).toList();
+        findings.addAll(new ServerChecks(
+                        current,
                         moving,
                         sources,
                         targets,
-                        node -> wasOurs(node, source, present),
-                        () -> whyOnlyCopies(source, present, sides.targets(), options))
+                        node -> wasInFleet(node, source, current),
+                        () -> dataLossRisk(source, current, participants.targets(), options))
                 .run());
-        return cost(sources, sides.targets(), moving).with(findings);
+        return estimate(sources, participants.targets(), moving).with(findings);
     }
 
-    private static Preflight cost(List<Survey> giving, List<Node> targets, MovingKeys moving) {
-        List<KeySample> samples = giving.stream().map(Survey::keys).toList();
+    private static Preflight estimate(List<ServerSurvey> sources, List<Node> targets, MovingKeys moving) {
+        List<KeySample> samples = sources.stream().map(ServerSurvey::keys).toList();
         List<Gain> gains = targets.stream()
                 .map(node -> new Gain(
                         node,
@@ -144,9 +144,9 @@ public record Preflight(
         return new Preflight(
                 gains.stream().mapToLong(Gain::keys).sum(),
                 gains.stream().mapToLong(Gain::bytes).sum(),
-                samples.stream().allMatch(KeySample::isWhole),
+                samples.stream().allMatch(KeySample::isComplete),
                 samples.stream()
-                        .filter(sample -> !moving.isReplicated()) // a refill holds no key
+                        .filter(sample -> !moving.isReplicated()) // a resync pauses no writes
                         .flatMap(sample -> sample.big().stream())
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
@@ -154,94 +154,100 @@ public record Preflight(
                 List.of());
     }
 
-    /** A member of a cluster does not even let the handshake read the fence. */
-    private static Finding noAnswer(Node node, String problem) {
-        if (problem.contains("NOPERM")) {
-            return new Finding(Finding.Level.REFUSED, "rights", problem + ": allow that for the user in its address");
+    /** Classifies a connection failure. A Redis Cluster node already fails when the handshake reads the fence. */
+    private static PreflightFinding unreachableFinding(Node node, String error) {
+        if (error.contains("NOPERM")) {
+            return new PreflightFinding(
+                    PreflightFinding.Level.REFUSED, "rights", error + ": allow that for the user in its address");
         }
-        if (problem.contains("unknown command")) {
-            return new Finding(
-                    Finding.Level.REFUSED,
+        if (error.contains("unknown command")) {
+            return new PreflightFinding(
+                    PreflightFinding.Level.REFUSED,
                     "rights",
-                    problem.strip() + ": its service has removed that command; use the service's own migration");
+                    error.strip() + ": its service has removed that command; use the service's own migration");
         }
-        return problem.matches(".*(CLUSTERDOWN |MOVED |node of a Redis Cluster).*")
-                ? Checks.cluster(node)
-                : new Finding(Finding.Level.REFUSED, "no-answer", problem);
+        return error.matches(".*(CLUSTERDOWN |MOVED |node of a Redis Cluster).*")
+                ? ServerChecks.clusterNodeFinding(node)
+                : new PreflightFinding(PreflightFinding.Level.REFUSED, "no-answer", error);
     }
 
-    private static List<Finding> ofDocuments(Revision present, MovingKeys moving) {
-        List<Finding> findings = new ArrayList<>();
+    private static List<PreflightFinding> checkTopologies(Revision current, MovingKeys moving) {
+        List<PreflightFinding> findings = new ArrayList<>();
         if (moving.isReplicated()) {
-            findings.addAll(ReplicaChecks.ofDocuments(present, moving.after().topology()));
+            findings.addAll(
+                    ReplicaChecks.checkTopologies(current, moving.after().topology()));
         }
-        if (present.state() != Revision.State.PLAIN) {
-            findings.add(new Finding(
-                    Finding.Level.WARNING,
+        if (current.state() != Revision.State.PLAIN) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.WARNING,
                     "under-way",
-                    "a move is under way (version " + present.version() + " is "
-                            + present.state().word()
-                            + "): this one takes its place, and its mover stops if it still runs"));
+                    "a move is in progress (version " + current.version() + " is "
+                            + current.state().word()
+                            + "): this move replaces it, and stops its mover if that is still running"));
         }
         return findings;
     }
 
-    private static boolean wasOurs(Node node, TopologySource source, Revision present) {
-        String server = Nodes.place(node);
-        Predicate<Revision> names = revision -> Stream.concat(Stream.of(revision.topology()), revision.next().stream())
+    private static boolean wasInFleet(Node node, TopologySource source, Revision current) {
+        String server = NodeClientFactory.hostAndPort(node);
+        Predicate<Revision> includesServer = revision -> Stream.concat(
+                        Stream.of(revision.topology()), revision.next().stream())
                 .flatMap(topology -> topology.nodes().stream())
-                .anyMatch(each -> Nodes.place(each).equalsIgnoreCase(server));
-        if (names.test(present)) {
+                .anyMatch(candidate -> NodeClientFactory.hostAndPort(candidate).equalsIgnoreCase(server));
+        if (includesServer.test(current)) {
             return true;
         }
         List<HistoryEntry> history = source.history();
-        // Failovers and returns publish versions too, and must not make the last move look old.
+        // Count from the last topology change, because failovers and rejoins also publish versions.
         long lastChange = history.stream()
                 .map(HistoryEntry::revision)
                 .filter(revision ->
-                        revision.next().isPresent() || !revision.topology().equals(present.topology()))
+                        revision.next().isPresent() || !revision.topology().equals(current.topology()))
                 .mapToLong(Revision::version)
                 .max()
-                .orElse(present.version());
+                .orElse(current.version());
         return history.stream()
                 .map(HistoryEntry::revision)
                 .filter(revision -> revision.version()
-                        >= (present.replication().isPresent() ? lastChange + 1 : present.version()) - RECENT)
-                .anyMatch(names);
+                        >= (current.replication().isPresent() ? lastChange + 1 : current.version()) - RECENT_VERSIONS)
+                .anyMatch(includesServer);
     }
 
-    /** Keys in the way are harmless only if a move has left them, and their owners have lost nothing since. */
-    private static Optional<String> whyOnlyCopies(
-            TopologySource source, Revision present, List<Node> targets, UnaryOperator<NodeOptions> options) {
+    /**
+     * Returns why conflicting keys on the targets may be the only copies. They are safe to delete only if a move left
+     * them and their owners have lost nothing since.
+     */
+    private static Optional<String> dataLossRisk(
+            TopologySource source, Revision current, List<Node> targets, UnaryOperator<NodeOptions> options) {
         String rollback = ": to serve them again, use topology rollback";
         if (changedWithoutMove(source)) {
-            return Optional.of("the last change was no move" + rollback);
+            return Optional.of("the last topology change did not move any data" + rollback);
         }
         Optional<Revision> hold = lastHold(source);
-        if (hold.isEmpty() && !wasCopiedTo(targets, source, present, options)) {
+        if (hold.isEmpty() && !wasCopiedTo(targets, source, current, options)) {
             return Optional.of("no move has left them: check that the routers follow " + source.name()
                     + ", and the order of BEFORE and AFTER");
         }
-        Set<String> taking = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
+        Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
         return hold.filter(last -> last.nextStoredReplicas() == 1)
-                .flatMap(last -> lossSince(last, present, taking, options))
+                .flatMap(last -> lossSince(last, current, targetServers, options))
                 .map(loss -> loss + rollback);
     }
 
-    /** A mover raises the fence of a server before it copies keys there. */
+    /** Returns whether any target has a move's fence, which a mover raises before it copies keys. */
     private static boolean wasCopiedTo(
-            List<Node> targets, TopologySource source, Revision present, UnaryOperator<NodeOptions> options) {
-        try (Nodes nodes = Nodes.open(targets, present.version(), options)) {
+            List<Node> targets, TopologySource source, Revision current, UnaryOperator<NodeOptions> options) {
+        try (NodeClientFactory nodes = NodeClientFactory.open(targets, current.version(), options)) {
             return targets.stream()
-                    .map(node -> nodes.line(node)
+                    .map(node -> nodes.newClient(node)
                             .fence()
-                            .exceptionally(silent -> -1L)
+                            .exceptionally(unreachable -> -1L)
                             .join())
-                    .anyMatch(fence -> Nodes.isFenceOfAMove(source, fence));
+                    .anyMatch(fence -> NodeClientFactory.wasFencedByMove(source, fence));
         }
     }
 
-    /** The hold before the last switch. Cancelled moves may lie behind it. */
+    /** Returns the hold revision of the last completed move, ignoring later canceled moves. */
     private static Optional<Revision> lastHold(TopologySource source) {
         List<Revision> all =
                 source.history().stream().map(HistoryEntry::revision).toList();
@@ -252,38 +258,39 @@ public record Preflight(
     }
 
     /**
-     * Reports a server that took keys in the last move, and has not kept the fence of its hold. That counts only while one of
-     * the servers {@code taking} may still have originals: their removal raises its fence.
+     * Reports a target of the last move that no longer has the hold's fence. This matters only while one of
+     * {@code targetServers} may still have that move's originals.
      */
     private static Optional<String> lossSince(
-            Revision last, Revision present, Set<String> taking, UnaryOperator<NodeOptions> options) {
+            Revision last, Revision current, Set<String> targetServers, UnaryOperator<NodeOptions> options) {
         long hold = last.version();
-        Sides sides = Sides.of(MovingKeys.of(last.topology(), last.next().orElseThrow())
-                        .withCopies(last.storedReplicas(), 1))
-                .inSyncBy(last);
-        try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
-            boolean originalsLeft = present.version() == hold + 1
-                    || sides.sources().stream()
-                            .filter(node -> taking.contains(MovingKeys.server(node)))
-                            .anyMatch(node -> nodes.line(node)
+        Participants participants = Participants.of(
+                        MovingKeys.of(last.topology(), last.next().orElseThrow())
+                                .withCopies(last.storedReplicas(), 1))
+                .inSyncUnder(last);
+        try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
+            boolean originalsLeft = current.version() == hold + 1
+                    || participants.sources().stream()
+                            .filter(node -> targetServers.contains(MovingKeys.server(node)))
+                            .anyMatch(node -> nodes.newClient(node)
                                             .fence()
-                                            .exceptionally(silent -> hold)
+                                            .exceptionally(unreachable -> hold)
                                             .join()
                                     <= hold);
             if (!originalsLeft) {
                 return Optional.empty();
             }
-            return sides.targets().stream()
-                    .filter(node -> !nodes.line(node)
-                            .hasFenceOfThisRun(hold)
-                            .exceptionally(silent -> false)
+            return participants.targets().stream()
+                    .filter(node -> !nodes.newClient(node)
+                            .hasFenceSinceRestart(hold)
+                            .exceptionally(unreachable -> false)
                             .join())
                     .findFirst()
                     .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
         }
     }
 
-    /** Whether the topology has changed since the last move, or since the history begins. */
+    /** Returns whether the topology has changed since the last move, or since the start of the history. */
     private static boolean changedWithoutMove(TopologySource source) {
         List<HistoryEntry> history = new ArrayList<>(source.history());
         Collections.reverse(history);
@@ -294,48 +301,49 @@ public record Preflight(
                         revision -> !revision.topology().equals(source.current().topology()));
     }
 
-    /** The same with more findings. */
-    public Preflight with(List<Finding> more) {
+    /** Returns a copy with additional findings. */
+    public Preflight with(List<PreflightFinding> more) {
         return new Preflight(
                 keys,
                 bytes,
-                sawAll,
+                exact,
                 bigKeys,
                 gains,
                 Stream.concat(findings.stream(), more.stream())
-                        .sorted(Comparator.comparing(Finding::level)
-                                .thenComparing(Finding::name)
-                                .thenComparing(Finding::text))
+                        .sorted(Comparator.comparing(PreflightFinding::level)
+                                .thenComparing(PreflightFinding::name)
+                                .thenComparing(PreflightFinding::text))
                         .toList());
     }
 
-    /** The same for a move that saves nothing to disk. Then it is no risk that a target cannot. */
+    /** Returns a copy without persistence risks, for a move that does not wait for persistence. */
     public Preflight withoutSaving() {
         return new Preflight(
                 keys,
                 bytes,
-                sawAll,
+                exact,
                 bigKeys,
                 gains,
                 findings.stream()
-                        .filter(finding -> !(finding.level() == Finding.Level.RISK
+                        .filter(finding -> !(finding.level() == PreflightFinding.Level.RISK
                                 && finding.name().equals("persistence")))
                         .toList());
     }
 
-    /** Whether a finding has this level. */
-    public boolean has(Finding.Level level) {
+    /** Returns whether any finding has this level. */
+    public boolean has(PreflightFinding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);
     }
 
-    /** About so long the copy takes on a fast network with idle servers. */
+    /** Returns the estimated copy time on a fast network with idle servers. */
     public Duration copyTime(Throttle throttle) {
-        Duration free = bigKeys.stream().map(BigKey::copyTime).reduce(Copied.estimate(keys, bytes), Duration::plus);
+        Duration unthrottled =
+                bigKeys.stream().map(BigKey::copyTime).reduce(CopyProgress.estimate(keys, bytes), Duration::plus);
         return Collections.max(
-                List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
+                List.of(unthrottled, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
     }
 
-    /** So long the deletes take at least. Only a rate of keys limits them. */
+    /** Returns the minimum time for deleting the originals, which only the key rate limits. */
     public Duration removalTime(Throttle throttle) {
         return atRate(keys, throttle.keysPerSecond());
     }

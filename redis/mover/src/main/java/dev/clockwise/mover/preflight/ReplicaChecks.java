@@ -1,17 +1,17 @@
 package dev.clockwise.mover.preflight;
 
-import static dev.clockwise.mover.preflight.Finding.Level.REFUSED;
-import static dev.clockwise.mover.preflight.Finding.Level.RISK;
-import static dev.clockwise.mover.preflight.Finding.Level.WARNING;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,52 +21,54 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Judges a move whose keys have replicas before it or after it. It asks no server. For one use. */
+/**
+ * Derives the preflight findings for a move whose keys are replicated before or after it, without contacting any
+ * server. Single-use.
+ */
 final class ReplicaChecks {
 
-    private static final int LISTED = 3;
-    private static final int LARGEST_KEY = ReplicationOptions.DEFAULT.largestKey();
+    private static final int MAX_LISTED = 3;
+    private static final int MAX_KEY_BYTES = ReplicationOptions.DEFAULT.largestKey();
 
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<PreflightFinding> findings = new ArrayList<>();
 
     private ReplicaChecks() {}
 
-    /** What the two topologies show. */
-    static List<Finding> ofDocuments(Revision present, Topology after) {
+    static List<PreflightFinding> checkTopologies(Revision current, Topology after) {
         ReplicaChecks checks = new ReplicaChecks();
         List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
-        checks.spread(active, after.replicas());
-        checks.addresses(present.topology().nodes());
-        checks.addresses(active);
-        present.replication()
-                .ifPresent(section -> checks.findings.addAll(ReplicaStates.check(present.topology(), section, after)));
+        checks.checkSpread(active, after.replicas());
+        checks.checkAddresses(current.topology().nodes());
+        checks.checkAddresses(active);
+        current.replication()
+                .ifPresent(
+                        section -> checks.findings.addAll(SyncStateChecks.check(current.topology(), section, after)));
         return checks.findings.stream().distinct().toList();
     }
 
-    /** What the servers show. */
-    static List<Finding> ofServers(MovingKeys moving, List<Survey> all, List<Survey> targets) {
+    static List<PreflightFinding> checkServers(MovingKeys moving, List<ServerSurvey> all, List<ServerSurvey> targets) {
         ReplicaChecks checks = new ReplicaChecks();
-        all.forEach(server -> checks.format(all.get(0), server));
+        all.forEach(server -> checks.checkDumpFormat(all.get(0), server));
         if (moving.copiesAfter() > 1) {
-            List<Routers.Seen> routers =
+            List<ConnectedRouters.RouterEntry> routers =
                     all.stream().flatMap(server -> server.routers().stream()).toList();
-            checks.largeKeys(all);
-            checks.eviction(targets);
-            checks.functions(all);
-            checks.storeRights(routers);
+            checks.checkLargeKeys(all);
+            checks.checkEviction(targets);
+            checks.checkFunctions(all);
+            checks.checkStoreAccess(routers);
             if (moving.reversed().copiesAfter() == 1) {
-                checks.releases(routers);
+                checks.checkRouterSupport(routers);
             }
         }
         return checks.findings;
     }
 
-    /** A refill copies each key whole. That matters for those that are larger than replicated keys should be. */
+    /** Marks a big key as copied whole if it exceeds the replicated size limit. A resync never copies in chunks. */
     static BigKey asCopied(BigKey big) {
-        return new BigKey(big.key(), big.type(), big.elements(), big.bytes(), big.bytes() > LARGEST_KEY);
+        return new BigKey(big.key(), big.type(), big.elements(), big.bytes(), big.bytes() > MAX_KEY_BYTES);
     }
 
-    private void spread(List<Node> active, int replicas) {
+    private void checkSpread(List<Node> active, int replicas) {
         long zones = active.stream()
                         .map(Node::zone)
                         .filter(Objects::nonNull)
@@ -78,36 +80,38 @@ final class ReplicaChecks {
                     RISK,
                     "copies",
                     replicas + " replicas need " + replicas + " active nodes (was " + active.size()
-                            + "), so each key gets only " + Wording.copies(active.size())
+                            + "), so each key gets only " + Formatting.copies(active.size())
                             + ": add nodes, or lower --replicas");
         }
         if (zones < Math.min(replicas, active.size())) {
             add(
                     WARNING,
                     "zones",
-                    replicas + " replicas lie in " + Wording.plural(zones, "zone")
-                            + ", so the loss of a zone takes several copies of a key: spread the nodes over " + replicas
+                    replicas + " replicas are placed in " + Formatting.plural(zones, "zone")
+                            + ", so a zone failure loses several copies of a key: spread the nodes over " + replicas
                             + " zones");
         }
     }
 
-    private void addresses(List<Node> nodes) {
+    private void checkAddresses(List<Node> nodes) {
         Map<String, Node> byServer = new HashMap<>();
         for (Node node : nodes) {
-            Node twin = node.isActive() ? byServer.putIfAbsent(MovingKeys.server(node), node) : null;
-            if (twin != null) {
+            Node duplicate = node.isActive() ? byServer.putIfAbsent(MovingKeys.server(node), node) : null;
+            if (duplicate != null) {
                 add(
                         REFUSED,
                         "same-server",
-                        "node " + twin.quotedId() + " and " + Survey.name(node)
+                        "node " + duplicate.quotedId() + " and " + ServerSurvey.name(node)
                                 + " have one address, and replicas need distinct servers: give each node its own");
             }
         }
     }
 
-    private void format(Survey first, Survey server) {
+    private void checkDumpFormat(ServerSurvey first, ServerSurvey server) {
         boolean known = first.dumpFormat() != 0 && server.dumpFormat() != 0;
-        if (known ? first.dumpFormat() != server.dumpFormat() : !first.reads(server) || !server.reads(first)) {
+        if (known
+                ? first.dumpFormat() != server.dumpFormat()
+                : !first.canRestoreFrom(server) || !server.canRestoreFrom(first)) {
             add(
                     WARNING,
                     "version",
@@ -117,7 +121,7 @@ final class ReplicaChecks {
         }
     }
 
-    private void functions(List<Survey> all) {
+    private void checkFunctions(List<ServerSurvey> all) {
         all.stream()
                 .filter(server -> server.number("number_of_libraries") > 0)
                 .findFirst()
@@ -129,12 +133,12 @@ final class ReplicaChecks {
                                 + " that a function writes, or use EVAL"));
     }
 
-    private void largeKeys(List<Survey> all) {
+    private void checkLargeKeys(List<ServerSurvey> all) {
         List<String> large = all.stream()
                 .flatMap(server -> server.keys().big().stream())
-                .filter(big -> big.bytes() > LARGEST_KEY)
+                .filter(big -> big.bytes() > MAX_KEY_BYTES)
                 .sorted(Comparator.comparing(BigKey::bytes).reversed())
-                .map(big -> big.name() + " (" + big.type() + ", " + Wording.bytes(big.bytes()) + ")")
+                .map(big -> big.name() + " (" + big.type() + ", " + Formatting.bytes(big.bytes()) + ")")
                 .distinct()
                 .toList();
         if (!large.isEmpty()) {
@@ -142,11 +146,12 @@ final class ReplicaChecks {
                     RISK,
                     "large-keys",
                     "each write copies the whole key, and routers refuse to grow one above"
-                            + " replication.largestKey (1 MiB unless set): split " + Wording.list(large, 2 * LISTED));
+                            + " replication.largestKey (1 MiB unless set): split "
+                            + Formatting.list(large, 2 * MAX_LISTED));
         }
     }
 
-    private void eviction(List<Survey> targets) {
+    private void checkEviction(List<ServerSurvey> targets) {
         List<String> evicting = targets.stream()
                 .filter(server -> !Set.of("", "noeviction").contains(server.text("maxmemory_policy")))
                 .map(server -> server.node().quotedId() + " (" + server.text("maxmemory_policy") + ")")
@@ -155,21 +160,21 @@ final class ReplicaChecks {
             add(
                     WARNING,
                     "eviction",
-                    "node " + Wording.list(evicting, LISTED)
+                    "node " + Formatting.list(evicting, MAX_LISTED)
                             + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction, or for a cache set replication.lostKeys: miss at the routers");
         }
     }
 
-    /** One router that may write to the store is enough. */
-    private void storeRights(List<Routers.Seen> routers) {
-        boolean anyWrites = routers.stream().anyMatch(router -> Objects.equals(router.writesStore(), true));
-        String readers = names(routers, router -> Objects.equals(router.writesStore(), false));
-        String unknown = names(routers, router -> router.writesStore() == null);
-        if (!readers.isEmpty()) {
+    /** Checks that routers can publish a failover. One router with write access is enough. */
+    private void checkStoreAccess(List<ConnectedRouters.RouterEntry> routers) {
+        boolean anyWrites = routers.stream().anyMatch(router -> Objects.equals(router.canPublish(), true));
+        String readOnlyRouters = names(routers, router -> Objects.equals(router.canPublish(), false));
+        String unknown = names(routers, router -> router.canPublish() == null);
+        if (!readOnlyRouters.isEmpty()) {
             add(
                     anyWrites ? WARNING : RISK,
                     "store",
-                    "router " + readers
+                    "router " + readOnlyRouters
                             + " may not write the topology, so it cannot fail a node over: give it write access, as docs/agreement.md shows");
         } else if (!anyWrites && !unknown.isEmpty()) {
             add(
@@ -180,15 +185,16 @@ final class ReplicaChecks {
         }
     }
 
-    private void releases(List<Routers.Seen> routers) {
-        String unable = names(routers, router -> Objects.equals(router.replicates(), false));
-        String unknown = names(routers, router -> router.replicates() == null);
+    private void checkRouterSupport(List<ConnectedRouters.RouterEntry> routers) {
+        String unable = names(routers, router -> Objects.equals(router.supportsReplication(), false));
+        String unknown = names(routers, router -> router.supportsReplication() == null);
         if (!unable.isEmpty()) {
             add(
                     REFUSED,
                     "routers",
                     "router " + unable
-                            + " cannot replicate, because it is of an older release or has the policy reroute: upgrade it, or change its policy");
+                            + " cannot replicate, because it runs an older release or has the policy reroute:"
+                            + " upgrade it, or change its policy");
         }
         if (!unknown.isEmpty()) {
             add(
@@ -199,17 +205,18 @@ final class ReplicaChecks {
         }
     }
 
-    private static String names(List<Routers.Seen> routers, Predicate<Routers.Seen> which) {
+    private static String names(
+            List<ConnectedRouters.RouterEntry> routers, Predicate<ConnectedRouters.RouterEntry> filter) {
         List<String> names = routers.stream()
-                .filter(which)
-                .map(Routers.Seen::name)
+                .filter(filter)
+                .map(ConnectedRouters.RouterEntry::name)
                 .distinct()
                 .sorted()
                 .toList();
-        return names.isEmpty() ? "" : Wording.list(names, LISTED);
+        return names.isEmpty() ? "" : Formatting.list(names, MAX_LISTED);
     }
 
-    private void add(Finding.Level level, String name, String text) {
-        findings.add(new Finding(level, name, text));
+    private void add(PreflightFinding.Level level, String name, String text) {
+        findings.add(new PreflightFinding(level, name, text));
     }
 }

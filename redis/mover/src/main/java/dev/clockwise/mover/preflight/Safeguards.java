@@ -1,75 +1,79 @@
 package dev.clockwise.mover.preflight;
 
-import static dev.clockwise.mover.preflight.Finding.Level.RISK;
-import static dev.clockwise.mover.preflight.Finding.Level.WARNING;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 
-import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds the safeguards of a move that will not work, and the checks that could not be made. It asks no server. */
+/**
+ * Reports the safety mechanisms of a move that will not work, and the checks that could not be run. Contacts no server.
+ */
 final class Safeguards {
 
-    private static final int LISTED = 3;
+    private static final int MAX_LISTED = 3;
     private static final List<String> INFO_FIELDS =
             List.of("used_memory", "maxmemory", "maxmemory_policy", "aof_enabled", "connected_slaves");
 
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<PreflightFinding> findings = new ArrayList<>();
 
     private Safeguards() {}
 
-    static List<Finding> check(List<Survey> sources, List<Survey> targets, boolean replicated) {
+    static List<PreflightFinding> check(List<ServerSurvey> sources, List<ServerSurvey> targets, boolean replicated) {
         Safeguards checks = new Safeguards();
         Stream.concat(sources.stream(), targets.stream()).distinct().forEach(server -> {
-            checks.unknowns(server, replicated);
-            checks.notifications(server);
-            checks.unblock(server);
+            checks.reportUnknowns(server, replicated);
+            checks.checkNotifications(server);
+            checks.checkUnblock(server);
         });
-        if (replicated) { // such a move saves nothing, and ReplicaChecks judges the routers
+        if (replicated) { // a replicated move skips persistence, and ReplicaChecks checks the routers
             return checks.findings;
         }
-        if (sources.stream().anyMatch(Survey::maySave)) {
-            targets.forEach(checks::snapshot);
+        if (sources.stream().anyMatch(ServerSurvey::maySave)) {
+            targets.forEach(checks::checkSnapshot);
         }
-        checks.storeRights(
+        checks.checkStoreAccess(
                 sources.stream().flatMap(source -> source.routers().stream()).toList());
         return checks.findings;
     }
 
-    private void unknowns(Survey server, boolean replicated) {
-        if (!server.rights().known()) {
-            unchecked(server + " refuses MULTI, so its rights are unknown: allow +multi +discard");
+    private void reportUnknowns(ServerSurvey server, boolean replicated) {
+        if (!server.permissions().known()) {
+            addUnchecked(server + " refuses MULTI, so its permissions are unknown: allow +multi +discard");
         }
         if (server.saves() == null && !replicated) {
-            unchecked(
+            addUnchecked(
                     server
                             + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
         }
         List<String> hidden =
                 INFO_FIELDS.stream().filter(field -> !server.info().has(field)).toList();
         if (!hidden.isEmpty()) {
-            unchecked(server + " leaves " + String.join(", ", hidden) + " out of INFO: check these settings yourself");
+            addUnchecked(
+                    server + " leaves " + String.join(", ", hidden) + " out of INFO: check these settings yourself");
         }
     }
 
-    private void notifications(Survey server) {
-        if (!server.rights().mayAnnounce() && server.number("pubsub_channels") + server.number("pubsub_patterns") > 0) {
-            findings.add(new Finding(
+    private void checkNotifications(ServerSurvey server) {
+        if (!server.permissions().mayAnnounce()
+                && server.number("pubsub_channels") + server.number("pubsub_patterns") > 0) {
+            findings.add(new PreflightFinding(
                     WARNING,
                     "notifications",
-                    server
-                            + " has subscribers and forbids the channel of the switch, so keyspace notifications at the switch may be lost or"
-                            + " false: allow +publish +subscribe &" + Notifications.SWITCH_CHANNEL));
+                    server + " has subscribers and forbids the cutover channel, so keyspace notifications during"
+                            + " the cutover may be lost or spurious: allow +publish +subscribe &"
+                            + Notifications.CUTOVER_CHANNEL));
         }
     }
 
-    private void unblock(Survey server) {
-        if (!server.rights().mayUnblock()) {
-            findings.add(new Finding(
+    private void checkUnblock(ServerSurvey server) {
+        if (!server.permissions().mayUnblock()) {
+            findings.add(new PreflightFinding(
                     RISK,
                     "rights",
                     server
@@ -78,37 +82,44 @@ final class Safeguards {
         }
     }
 
-    private void snapshot(Survey target) {
+    private void checkSnapshot(ServerSurvey target) {
         if (target.number("aof_enabled") == 1 || !target.maySave()) {
             return;
         }
         String loss = ", so a crash after the move may lose the keys: ";
-        if (!target.rights().maySave()) {
-            findings.add(new Finding(
+        if (!target.permissions().maySave()) {
+            findings.add(new PreflightFinding(
                     RISK,
                     "persistence",
                     target + " forbids BGSAVE" + loss + "allow +bgsave, set appendonly, or add --no-save"));
         } else if (target.text("rdb_last_bgsave_status").equals("err")) {
-            findings.add(new Finding(
+            findings.add(new PreflightFinding(
                     RISK,
                     "persistence",
                     target + " failed at its last BGSAVE" + loss + "see its log and its disk, or add --no-save"));
         }
     }
 
-    /** If the mover dies in the hold, a router must end the move. One that may write to the store is enough. */
-    private void storeRights(List<Routers.Seen> routers) {
-        if (routers.isEmpty() || routers.stream().anyMatch(router -> Objects.equals(router.writesStore(), true))) {
+    /**
+     * Checks that at least one router can write to the store, so that it can abort the move if the mover dies during
+     * the hold.
+     */
+    private void checkStoreAccess(List<ConnectedRouters.RouterEntry> routers) {
+        if (routers.isEmpty() || routers.stream().anyMatch(router -> Objects.equals(router.canPublish(), true))) {
             return;
         }
-        String names =
-                Wording.list(routers.stream().map(Routers.Seen::name).distinct().toList(), LISTED);
+        String names = Formatting.list(
+                routers.stream()
+                        .map(ConnectedRouters.RouterEntry::name)
+                        .distinct()
+                        .toList(),
+                MAX_LISTED);
         String outage = "if the mover dies in the hold, the moving keys are blocked until you run move --cancel";
-        if (routers.stream().anyMatch(router -> router.writesStore() == null)) {
-            unchecked("it is unknown whether a router may write the topology (" + names + "): if none may, and "
+        if (routers.stream().anyMatch(router -> router.canPublish() == null)) {
+            addUnchecked("it is unknown whether a router may write the topology (" + names + "): if none may, and "
                     + outage);
         } else {
-            findings.add(new Finding(
+            findings.add(new PreflightFinding(
                     WARNING,
                     "store",
                     "no router may write the topology (" + names + "), so " + outage
@@ -116,7 +127,7 @@ final class Safeguards {
         }
     }
 
-    private void unchecked(String text) {
-        findings.add(new Finding(WARNING, "unchecked", text));
+    private void addUnchecked(String text) {
+        findings.add(new PreflightFinding(WARNING, "unchecked", text));
     }
 }

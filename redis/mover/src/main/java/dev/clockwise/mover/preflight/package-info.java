@@ -1,7 +1,7 @@
 /**
- * Looks at the servers before a move, and changes nothing. {@code Preflight} is the entry point and the result. A {@code Survey} is
- * what one server says: its state, its {@code Rights} and a {@code KeySample}. {@code Checks} makes each {@code Finding},
- * and {@code ReplicaChecks} those about replication.
+ * Read-only checks before a move. {@link dev.clockwise.mover.preflight.Preflight} is the entry point and the result. A
+ * {@code ServerSurvey} collects one server's state, permissions and key sample, from which {@code ServerChecks} and
+ * {@code ReplicaChecks} derive the findings.
  */
 @NullMarked
 package dev.clockwise.mover.preflight;

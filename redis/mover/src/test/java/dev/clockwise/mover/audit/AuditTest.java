@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.OldValues;
 import dev.clockwise.inspect.Presence;
+import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.inspect.client.BlockingNodeClient;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
@@ -49,9 +49,9 @@ class AuditTest {
     void aDrainedNodeLosesBinaryAndEmptyKeysButNotItsFence() throws IOException {
         ask("SET clockwise:fence 1");
         byte[] set = {'S', 'E', 'T'};
-        talk.ask(set, new byte[] {-1, 0, '\r', '\n'}, set);
-        talk.ask(set, new byte[0], set);
-        assertThat(remove(topology.with(a.withWeight(0)))).isEqualTo(new Removal.Outcome(4, 4, null));
+        talk.call(set, new byte[] {-1, 0, '\r', '\n'}, set);
+        talk.call(set, new byte[0], set);
+        assertThat(remove(topology.with(a.withWeight(0)))).isEqualTo(new StrayKeyRemoval.Outcome(4, 4, null));
         assertThat(ask("KEYS *")).isEqualTo("*1\r\n$15\r\nclockwise:fence\r\n");
     }
 
@@ -60,36 +60,36 @@ class AuditTest {
         try (FaultProxy alias = FaultProxy.start(first.port());
                 Audit audit = walk(topology.with(b.withAddress("127.0.0.1:" + alias.port())))) {
             assertThat(audit.counts())
-                    .containsExactly(new Audit.Count(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
+                    .containsExactly(new Audit.ServerResult(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
         }
     }
 
     @Test
     void nothingIsRemovedWithCopiesOrAReplicaOrAnUnreadNode() {
-        assertThat(remove(topology.withReplicas(2)).stopped()).contains("may be copies");
+        assertThat(remove(topology.withReplicas(2)).stopReason()).contains("may be copies");
         assertThat(remove(topology.with(b.withAddress("127.0.0.1:" + second.port())))
-                        .stopped())
+                        .stopReason())
                 .contains("\"b\" could not be read");
         ask("REPLICAOF 127.0.0.1 " + second.port());
-        assertThat(remove(topology).stopped()).contains("is a replica");
+        assertThat(remove(topology).stopReason()).contains("is a replica");
         assertThat(ask("DBSIZE")).isEqualTo(":2\r\n");
     }
 
     @Test
-    void aFenceThatRisesWhileItAsksStopsIt() {
+    void removalStopsIfAFenceRisesDuringConfirmation() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> true, true).run(() -> fence(2)).stopped())
+            assertThat(audit.removal(() -> true, true).run(() -> fence(2)).stopReason())
                     .contains("fenced at version 2");
         }
         assertThat(ask("GET " + stray)).contains("old");
     }
 
     @Test
-    void theVersionPassesTheFenceButCopiesOfAMoveStay() {
+    void auditPassesTheFenceButKeepsTheCopiesOfAMove() {
         fence(20);
         Revision plain = Revision.of(20, topology);
         for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
-            try (Audit audit = Audit.walk(
+            try (Audit audit = Audit.run(
                     revision,
                     Placement.of(topology),
                     1000,
@@ -105,59 +105,61 @@ class AuditTest {
         try (Audit audit = walk(topology)) {
             assertThat(audit.removal(() -> ask("SET " + stray + " new").startsWith("+"), true)
                             .run(() -> true))
-                    .isEqualTo(new Removal.Outcome(0, 0, null));
+                    .isEqualTo(new StrayKeyRemoval.Outcome(0, 0, null));
         }
         assertThat(ask("GET " + stray)).contains("new");
     }
 
     @Test
-    void aChangeBetweenBatchesStopsIt() {
+    void removalStopsIfTheTopologyChangesBetweenBatches() {
         ask("MSET " + String.join(" old ", keysOf(b, 600)) + " old");
         try (Audit audit = walk(topology)) {
-            Removal.Outcome outcome =
+            StrayKeyRemoval.Outcome outcome =
                     audit.removal(() -> ask("DBSIZE").equals(":601\r\n"), true).run(() -> true);
-            assertThat(outcome.removed()).isEqualTo(BlockingNodeClient.BATCH);
-            assertThat(outcome.stopped()).contains("has changed");
+            assertThat(outcome.removed()).isEqualTo(BlockingNodeClient.BATCH_SIZE);
+            assertThat(outcome.stopReason()).contains("has changed");
         }
     }
 
     @Test
-    void aRouterInAChangeStopsIt() {
+    void removalStopsWhileARouterIsChangingTopology() {
         showPlate(Presence.CHANGING, 0);
-        assertThat(remove(topology).stopped()).contains("is changing");
+        assertThat(remove(topology).stopReason()).contains("is changing");
     }
 
     @Test
-    void whatAStandInMayServeStays() {
+    void keysThatAFallbackMayServeAreKept() {
         String rerouted = keysOf(b, 2).get(1);
         ask("SET " + rerouted + " new PX 600000");
-        showPlate(Presence.role(topology, a), 600_000);
+        showPlate(Presence.roleOf(topology, a), 600_000);
         assertThat(remove(topology).removed()).isOne();
         assertThat(ask("GET " + rerouted)).contains("new");
     }
 
     @Test
-    void valuesThatAreServedAreNotOld() {
+    void servedValuesAreNotReportedAsStale() {
         Placement before = Placement.of(topology);
         Placement after = before.minus("b");
         List<Node> gaining = List.of(a);
         Duration patience = Duration.ofMinutes(1);
-        try (Nodes nodes = Nodes.open(gaining, 1, options -> options)) {
-            OldValues.Search plain = new OldValues.Search(nodes, before, after, Set.of(), () -> true);
-            assertThat(plain.at(gaining, patience).found()).containsExactly(new OldValues.Holder(a, 1, 2, true));
-            assertThat(new OldValues.Search(nodes, before, after, Set.of("b"), () -> true).at(gaining, patience))
+        try (NodeClientFactory nodes = NodeClientFactory.open(gaining, 1, options -> options)) {
+            StaleValues.Search plain = new StaleValues.Search(nodes, before, after, Set.of(), () -> true);
+            assertThat(plain.run(gaining, patience).found())
+                    .containsExactly(new StaleValues.AffectedNode(a, 1, 2, true));
+            assertThat(new StaleValues.Search(nodes, before, after, Set.of("b"), () -> true).run(gaining, patience))
                     .as("a stands in for b")
-                    .isEqualTo(OldValues.NONE);
-            assertThat(new OldValues.Search(nodes, before.with(b.withAddress(a.address())), after, Set.of(), () -> true)
-                            .at(gaining, patience))
+                    .isEqualTo(StaleValues.NONE);
+            assertThat(new StaleValues.Search(
+                                    nodes, before.with(b.withAddress(a.address())), after, Set.of(), () -> true)
+                            .run(gaining, patience))
                     .as("one server")
-                    .isEqualTo(OldValues.NONE);
-            OldValues unchecked = new OldValues(List.of(), List.of("a"));
-            assertThat(new OldValues.Search(nodes, before, after, Set.of(), () -> false).at(gaining, patience))
+                    .isEqualTo(StaleValues.NONE);
+            StaleValues unchecked = new StaleValues(List.of(), List.of("a"));
+            assertThat(new StaleValues.Search(nodes, before, after, Set.of(), () -> false).run(gaining, patience))
                     .as("seen after the change")
                     .isEqualTo(unchecked);
-            showPlate(Presence.role(after.topology(), a), 0);
-            assertThat(plain.at(gaining, patience))
+            showPlate(Presence.roleOf(after.topology(), a), 0);
+            assertThat(plain.run(gaining, patience))
                     .as("another router was first")
                     .isEqualTo(unchecked);
         }
@@ -165,7 +167,7 @@ class AuditTest {
 
     private boolean fence(long version) {
         try {
-            talk.send("SET", Fence.KEY, Fence.text(version, "earlier"));
+            talk.send("SET", Fence.KEY, Fence.encode(version, "earlier"));
             return talk.read()[0] == '+';
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -173,18 +175,19 @@ class AuditTest {
     }
 
     private void showPlate(String serves, long standInMillis) {
-        ask("CLIENT SETNAME " + new Presence("router/0123abcd", serves, 1, standInMillis, "", null, true).name());
+        ask("CLIENT SETNAME "
+                + new Presence("router/0123abcd", serves, 1, standInMillis, "", null, true).toClientName());
     }
 
     private static Audit walk(Topology topology) {
-        return Audit.walk(
+        return Audit.run(
                 Revision.of(topology),
                 Placement.of(topology),
                 1000,
                 options -> options.withConnectTimeout(Duration.ofSeconds(30)));
     }
 
-    private static Removal.Outcome remove(Topology topology) {
+    private static StrayKeyRemoval.Outcome remove(Topology topology) {
         try (Audit audit = walk(topology)) {
             return audit.removal(() -> true, true).run(() -> true);
         }
@@ -201,7 +204,7 @@ class AuditTest {
 
     private String ask(String line) {
         try {
-            return talk.ask(line);
+            return talk.call(line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -28,26 +28,27 @@ class ClusterMoverTest implements ClusterMover.Listener {
             String targetName = LocalRedis.HOST + ":" + target.port();
             WeightChange change = new WeightChange(Map.of(), List.of(), Map.of(targetName, BigDecimal.TEN));
 
-            ClusterMover.Result result = Cluster.visit(servers.name(), UnaryOperator.identity(), clock, cluster -> {
-                SlotGoal goal = SlotGoal.of(change, cluster.readSettled(change.servers()));
-                target.close();
-                return ClusterMover.towards(goal, cluster, Throttle.DEFAULT, 0, this)
-                        .run();
-            });
+            ClusterMover.Result result =
+                    ClusterClient.withCluster(servers.name(), UnaryOperator.identity(), clock, cluster -> {
+                        SlotGoal goal = SlotGoal.of(change, cluster.settledSnapshot(change.servers()));
+                        target.close();
+                        return ClusterMover.forGoal(goal, cluster, Throttle.DEFAULT, 0, this)
+                                .run();
+                    });
 
-            assertThat(result.end()).isEqualTo(ClusterMover.End.FAILED);
+            assertThat(result.status()).isEqualTo(ClusterMover.Status.FAILED);
             assertThat(result.slots()).isZero();
-            assertThat(result.took()).isBetween(Duration.ofSeconds(90), Duration.ofSeconds(91));
+            assertThat(result.duration()).isBetween(Duration.ofSeconds(90), Duration.ofSeconds(91));
             assertThat(result.problem()).contains(targetName);
             assertThat(notes).isNotEmpty().allMatch(note -> note.startsWith("waiting: ") && note.contains(targetName));
         }
     }
 
     @Override
-    public void moved(int slots, long keys) {}
+    public void onProgress(int slots, long keys) {}
 
     @Override
-    public void note(String line) {
+    public void onNotice(String line) {
         notes.add(line);
     }
 }

@@ -40,9 +40,9 @@ public final class ClusterNodes {
     /** The same for a pipeline. */
     public static List<String> askAll(LocalRedis node, List<String> lines) {
         try (TestClient talk = new TestClient(node.port())) {
-            talk.ask("AUTH " + PASSWORD);
+            talk.call("AUTH " + PASSWORD);
             ByteArrayOutputStream requests = new ByteArrayOutputStream();
-            lines.forEach(line -> requests.writeBytes(TestClient.request(TestClient.words(line))));
+            lines.forEach(line -> requests.writeBytes(TestClient.request(TestClient.splitArguments(line))));
             talk.send(requests.toByteArray());
             List<String> replies = new ArrayList<>();
             while (replies.size() < lines.size()) {
@@ -81,7 +81,7 @@ public final class ClusterNodes {
         assertThat(views.stream().mapToInt(view -> view.self().slotCount()).sum())
                 .isEqualTo(ClusterView.SLOTS);
         for (ClusterView view : views) {
-            assertThat(view.open()).isEmpty();
+            assertThat(view.openSlots()).isEmpty();
             assertThat(view.members().stream().collect(Collectors.toMap(ClusterMember::id, ClusterMember::slots)))
                     .isEqualTo(claims);
         }

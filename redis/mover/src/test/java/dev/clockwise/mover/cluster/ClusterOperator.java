@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 /** Plans and runs moves of the cluster with this name, on the real clock. */
 record ClusterOperator(String name) implements ClusterMover.Listener {
     ClusterSnapshot snapshot() {
-        return visit(cluster -> cluster.readSettled(List.of()));
+        return visit(cluster -> cluster.settledSnapshot(List.of()));
     }
 
     SlotGoal planWeight(LocalRedis primary, String weight) {
@@ -25,29 +25,29 @@ record ClusterOperator(String name) implements ClusterMover.Listener {
     /** Asserts that the pre-flight accepts the goal, and that the mover reaches it. */
     void move(SlotGoal goal, Throttle throttle) {
         ClusterMover.Result result = visit(cluster -> {
-            ClusterSnapshot now = cluster.readSettled(goal.servers());
+            ClusterSnapshot now = cluster.settledSnapshot(goal.servers());
             assertThat(now.problems()).isEmpty();
             assertThat(SlotPreflight.of(cluster, now, goal, false).findings())
-                    .extracting(Finding::level)
-                    .doesNotContain(Finding.Level.REFUSED, Finding.Level.RISK);
-            ClusterMover mover = ClusterMover.towards(goal, cluster, throttle, 0, this);
+                    .extracting(PreflightFinding::level)
+                    .doesNotContain(PreflightFinding.Level.REFUSED, PreflightFinding.Level.RISK);
+            ClusterMover mover = ClusterMover.forGoal(goal, cluster, throttle, 0, this);
             mover.claim(now, false);
             return mover.run();
         });
-        assertThat(result.end()).as("%s", result).isEqualTo(ClusterMover.End.MOVED);
+        assertThat(result.status()).as("%s", result).isEqualTo(ClusterMover.Status.MOVED);
     }
 
     ClusterMover.Result cancel() {
-        return visit(cluster -> ClusterMover.cancelling(null, cluster, this).run());
+        return visit(cluster -> ClusterMover.forCancel(null, cluster, this).run());
     }
 
-    private <T> T visit(Function<Cluster, T> work) {
-        return Cluster.visit(name, UnaryOperator.identity(), work);
+    private <T> T visit(Function<ClusterClient, T> work) {
+        return ClusterClient.withCluster(name, UnaryOperator.identity(), work);
     }
 
     @Override
-    public void moved(int slots, long keys) {}
+    public void onProgress(int slots, long keys) {}
 
     @Override
-    public void note(String line) {}
+    public void onNotice(String line) {}
 }

@@ -26,10 +26,10 @@ class ClusterSeedsTest {
                         "--cluster-preferred-endpoint-type",
                         "hostname")) {
             String name = own.name().replace("cluster://", other.name() + ",");
-            List<String> owners = Cluster.visit(
+            List<String> owners = ClusterClient.withCluster(
                     name,
                     UnaryOperator.identity(),
-                    cluster -> cluster.readSettled(List.of()).owners());
+                    cluster -> cluster.settledSnapshot(List.of()).owners());
             assertThat(owners)
                     .containsExactlyInAnyOrderElementsOf(own.primaries().stream()
                             .map(primary -> "localhost:" + primary.port())

@@ -27,16 +27,16 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void aSilentOwnerIsAProblem() {
+    void unreachableSlotOwnerIsReported() {
         assertThat(seenByTheTarget("0-99", line(3, "slave", 1, ""), line(3, "myself,slave", 1, ""))
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("127.0.0.1:1 owns slots, and cannot be asked");
+                .startsWith("127.0.0.1:1 owns slots but cannot be queried");
     }
 
     @Test
-    void itsSuccessorCountsThoughTheTargetHasNotHeardOfTheOpenSlot() {
+    void promotedReplicaOwnsAnOpenSlotDespiteTheTargetsStaleView() {
         ClusterSnapshot now = seenByTheTarget("0", line(3, "master", 3, "1-99"), line(3, "myself,master", 3, "0-99"));
         assertThat(now.problems()).isEmpty();
         assertThat(now.owner(0).server()).isEqualTo("127.0.0.1:3");

@@ -95,7 +95,7 @@ class OpenSlotRecoveryTest {
                     .isEqualTo("+OK");
         }
         if (!steps.endsWith("own")) {
-            assertThat(operator.snapshot().open()).containsExactly(SLOT);
+            assertThat(operator.snapshot().openSlots()).containsExactly(SLOT);
         }
         operator.move(operator.planWeight(first, "1"), Throttle.DEFAULT);
         assertAgree(cluster.primaries());
@@ -131,10 +131,10 @@ class OpenSlotRecoveryTest {
         ask(first, "SET {b}one new");
         askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
         ClusterMover.Result refused = operator.cancel();
-        assertThat(refused.end()).isEqualTo(ClusterMover.End.FAILED);
+        assertThat(refused.status()).isEqualTo(ClusterMover.Status.FAILED);
         assertThat(refused.problem()).contains("such as \"{b}old\"");
         askAll(second, List.of("ASKING", "DEL {b}old"));
-        assertThat(operator.cancel().end()).isEqualTo(ClusterMover.End.CANCELLED);
+        assertThat(operator.cancel().status()).isEqualTo(ClusterMover.Status.CANCELLED);
         assertThat(ask(first, "GET {b}one")).isEqualTo("new");
     }
 }

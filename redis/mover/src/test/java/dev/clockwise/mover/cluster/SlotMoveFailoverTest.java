@@ -27,19 +27,19 @@ class SlotMoveFailoverTest {
     private static final int KEYS = 120;
 
     @Test
-    void theSourceFailsOverOnPurpose() throws Exception {
+    void moveSurvivesAPlannedSourceFailover() throws Exception {
         trial("source", "FAILOVER");
     }
 
     @ParameterizedTest
     @Tag("exhaustive")
     @CsvSource({"target, FAILOVER", "source, KILL", "target, KILL", "source, STOP", "target, STOP"})
-    void eitherSideIsReplaced(String side, String how) throws Exception {
+    void moveSurvivesAFailoverOfSourceOrTarget(String side, String how) throws Exception {
         trial(side, how);
     }
 
     private static void trial(String side, String how) throws Exception {
-        assumeFalse(RedisBinary.chosen().isAtLeast(8, 4), "this server opens no slots");
+        assumeFalse(RedisBinary.selected().isAtLeast(8, 4), "this server opens no slots");
         try (LocalCluster cluster = LocalCluster.start(3, 1)) {
             ClusterOperator operator = new ClusterOperator(cluster.name());
             SlotGoal goal = operator.planWeight(cluster.primaries().get(1), "1.002");
@@ -74,7 +74,7 @@ class SlotMoveFailoverTest {
             int shard = side.equals("source") ? 0 : 1;
             LocalRedis old = primaries.get(shard);
             LocalRedis successor = cluster.replicas().get(shard);
-            assertThat(view(old).open()).hasSize(1);
+            assertThat(view(old).openSlots()).hasSize(1);
             if (how.equals("FAILOVER")) {
                 ask(successor, "CLUSTER FAILOVER");
             } else {
@@ -95,10 +95,10 @@ class SlotMoveFailoverTest {
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("0");
             assertThat(view(primaries.get(1)).self().slotCount()).isBetween(5468, 5469);
             ClusterSnapshot after = operator.snapshot();
-            assertThat(after.open()).isEmpty();
+            assertThat(after.openSlots()).isEmpty();
             assertThat(after.disagreeing()).isEmpty();
             assertThat(after.uncovered()).isEmpty();
-            assertThat(goal.fits(after)).isTrue();
+            assertThat(goal.matches(after)).isTrue();
             operator.move(goal.reversed(after), Throttle.DEFAULT);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("" + KEYS);
         }

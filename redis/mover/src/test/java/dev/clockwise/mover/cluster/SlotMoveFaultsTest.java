@@ -42,7 +42,7 @@ class SlotMoveFaultsTest {
 
     /** Returns a server without atomic migration. */
     private static RedisBinary redis7() throws Exception {
-        RedisBinary binary = RedisBinary.chosen();
+        RedisBinary binary = RedisBinary.selected();
         assumeTrue(binary.isAtLeast(7, 0) && !binary.isAtLeast(8, 4));
         return binary;
     }
@@ -134,8 +134,8 @@ class SlotMoveFaultsTest {
         move.openSlot(splitDatabase);
         try (TestClient client = new TestClient(move.source.port())) {
             // The mover drains one database after another, so no key may change its database meanwhile.
-            assertThat(client.ask("MOVE {b}1 3")).startsWith("-TRYAGAIN");
-            assertThat(client.ask("COPY {b}1 {b}1 DB 3")).startsWith("-TRYAGAIN");
+            assertThat(client.call("MOVE {b}1 3")).startsWith("-TRYAGAIN");
+            assertThat(client.call("COPY {b}1 {b}1 DB 3")).startsWith("-TRYAGAIN");
         }
 
         assertThat(move.cancel().problem()).isNull();

@@ -45,7 +45,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
         try (TestClient client = new TestClient(server.port())) {
             String reply = "";
             for (String command : commands) {
-                reply = client.ask(command).strip();
+                reply = client.call(command).strip();
                 assertThat(reply).as(command).doesNotStartWith("-");
             }
             return reply.replaceFirst("^\\$\\d+\r\n", "");
@@ -76,7 +76,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
         try (TestClient client = new TestClient(source.port())) {
             for (int i = 0; i < 20; i++) {
                 random.nextBytes(element);
-                assertThat(client.ask("RPUSH".getBytes(UTF_8), key.getBytes(UTF_8), element))
+                assertThat(client.call("RPUSH".getBytes(UTF_8), key.getBytes(UTF_8), element))
                         .startsWith(':');
             }
         } catch (IOException e) {
@@ -114,23 +114,23 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
 
     /** Runs the mover without a pre-flight, as if that had missed the problem. */
     ClusterMover.Result move() {
-        return visit(cluster -> ClusterMover.towards(goal(cluster), cluster, Throttle.DEFAULT, 0, this)
+        return visit(cluster -> ClusterMover.forGoal(goal(cluster), cluster, Throttle.DEFAULT, 0, this)
                 .run());
     }
 
     ClusterMover.Result cancel() {
-        return visit(cluster -> ClusterMover.cancelling(null, cluster, this).run());
+        return visit(cluster -> ClusterMover.forCancel(null, cluster, this).run());
     }
 
-    private <T> T visit(Function<Cluster, T> work) {
-        return Cluster.visit("cluster://" + address(source), UnaryOperator.identity(), this, work);
+    private <T> T visit(Function<ClusterClient, T> work) {
+        return ClusterClient.withCluster("cluster://" + address(source), UnaryOperator.identity(), this, work);
     }
 
-    private ClusterSnapshot snapshot(Cluster cluster) {
-        return cluster.readSettled(List.of(address(target)));
+    private ClusterSnapshot snapshot(ClusterClient cluster) {
+        return cluster.settledSnapshot(List.of(address(target)));
     }
 
-    private SlotGoal goal(Cluster cluster) {
+    private SlotGoal goal(ClusterClient cluster) {
         List<String> before = SlotTransfer.table(snapshot(cluster).topology());
         List<String> wanted = new ArrayList<>(before);
         wanted.set(SLOT, address(target));
@@ -150,12 +150,12 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
     }
 
     @Override
-    public void moved(int slots, long keys) {
+    public void onProgress(int slots, long keys) {
         onProgress.run();
     }
 
     @Override
-    public void note(String line) {
+    public void onNotice(String line) {
         notes.add(line);
     }
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.Words.command;
-import static dev.clockwise.wire.reply.Words.word;
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static dev.clockwise.wire.reply.RespConversions.toArgument;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,17 +28,17 @@ class CopierTest extends TwoServers {
         allTypes("", 10);
         allTypes("medium", 600);
         times(1_000, "SET k# #");
-        atSource.ask(command("MSET", new byte[] {-1, 0, '\r', '\n'}, new byte[] {0, -2}, "", ""));
+        atSource.call(command("MSET", new byte[] {-1, 0, '\r', '\n'}, new byte[] {0, -2}, "", ""));
         run(atSource, "EXPIRE string 9000; EXPIRE hash 9000");
         copier.copy().join();
-        Comparison comparison = copier.compare().join();
+        VerificationResult comparison = copier.compare().join();
         assertThat(List.of(
                         comparison.atSource(),
                         comparison.atTarget(),
                         copier.progress().keys(),
                         copier.progress().expectedKeys()))
                 .containsOnly(1_014L);
-        assertThat(copier.progress().latest()).isZero();
+        assertThat(copier.progress().maxRemaining()).isZero();
         assertEqualServers("stream", "mediumstream");
         for (String key : List.of("string", "hash")) {
             assertThat(number(atTarget, "TTL " + key)).isBetween(8_000L, 9_010L);
@@ -56,9 +56,9 @@ class CopierTest extends TwoServers {
         run(atSource, "APPEND string x; DEL set; RENAME hash list; PERSIST zset; SET new 1; EXPIRE stream 9000");
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
-        assertThat(Sweep.remove(
+        assertThat(KeyDeleter.remove(
                                 nodes,
-                                nodes.line(from),
+                                nodes.newClient(from),
                                 copier.keysAt(from).orElseThrow(),
                                 key -> true,
                                 Throttle.DEFAULT,
@@ -70,7 +70,7 @@ class CopierTest extends TwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 2_100})
-    void changesOfGroupsArriveThoughTrackingDoesNotNameThem(int entries) throws IOException {
+    void consumerGroupChangesAreCopiedWithoutAnInvalidation(int entries) throws IOException {
         times(entries, "XADD s #-1 f #");
         copier.copy().join();
         for (String change : List.of(
@@ -102,20 +102,20 @@ class CopierTest extends TwoServers {
         assertThat(both.compare().join().atTarget()).isEqualTo(50);
         assertThat(both.finish().join()).isTrue();
         for (int i = 0; i < 50; i++) {
-            assertThat(atTarget.ask("GET k" + i))
-                    .isEqualTo(atSource.ask("GET k" + i))
-                    .contains(moving.from(word("k" + i)).id());
+            assertThat(atTarget.call("GET k" + i))
+                    .isEqualTo(atSource.call("GET k" + i))
+                    .contains(moving.from(toArgument("k" + i)).id());
         }
-        assertThat(Sweep.remove(nodes, nodes.line(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
+        assertThat(KeyDeleter.remove(nodes, nodes.newClient(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
                         .join())
                 .isEqualTo(40);
-        assertThat(atSource.ask("GET clockwise:fence")).endsWith("0\r\n");
-        assertThat(atTarget.ask("GET clockwise:fence")).endsWith("1\r\n");
+        assertThat(atSource.call("GET clockwise:fence")).endsWith("0\r\n");
+        assertThat(atTarget.call("GET clockwise:fence")).endsWith("1\r\n");
     }
 
     @ParameterizedTest
     @CsvSource({"true,FLUSHALL", "false,FLUSHALL", "true,CLIENT KILL TYPE normal", "false,CLIENT KILL TYPE normal"})
-    void aFlushOrALostLineIsADoubt(boolean ofSource, String accident) throws IOException {
+    void flushOrLostConnectionIsARetryableFailure(boolean ofSource, String accident) throws IOException {
         run(atSource, "SET a 1");
         copier.copy().join();
         run(ofSource ? atSource : atTarget, accident);
@@ -130,7 +130,7 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void aCacheMayEvictAndThatIsTold() throws IOException {
+    void cacheTargetMayEvictAndEvictionsAreReported() throws IOException {
         overfill("allkeys-lru");
         run(atSource, "CONFIG SET maxmemory 1gb; CONFIG SET maxmemory-policy allkeys-lru");
         copier.copy().join();
@@ -139,7 +139,7 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void aSourceThatKeepsSomeKeysForEverIsNoCache() throws IOException {
+    void sourceWithVolatileEvictionIsNotTreatedAsACache() throws IOException {
         overfill("allkeys-lru");
         run(atSource, "CONFIG SET maxmemory 1gb; CONFIG SET maxmemory-policy volatile-lru");
         assertThat(failure(copier.copy())).hasMessageContaining("has evicted");
@@ -151,11 +151,11 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void idleLinesAreKeptAlive() {
+    void idleConnectionsAreKeptAlive() {
         copier.copy().join();
         for (TestClient talk : List.of(atSource, atTarget)) {
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> talk.ask("CLIENT LIST").split("cmd=ping", -1).length == 3);
+                    .until(() -> talk.call("CLIENT LIST").split("cmd=ping", -1).length == 3);
         }
     }
 
@@ -172,41 +172,43 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void aThrottledCopyTellsItsTimeAndWritesNothingAfterItsClose() throws IOException {
+    void throttledCopyEstimatesItsTimeAndStopsWritingAfterClose() throws IOException {
         times(10_000, "SET k# #");
         Copier slow = copier(new Throttle(Duration.ofMillis(1), 20, 0), Long.MAX_VALUE);
         CompletableFuture<Void> copying = slow.copy();
         await().forever().until(() -> slow.progress().keys() > 0 || copying.isDone());
-        Copied progress = slow.progress();
+        CopyProgress progress = slow.progress();
         slow.close();
         assertThat(failure(copying)).hasMessageContaining("stopped");
         assertThat(progress.expectedKeys()).isEqualTo(10_000);
-        assertThat(progress.soonest()).isBetween(Duration.ofMinutes(1), progress.latest());
+        assertThat(progress.minRemaining()).isBetween(Duration.ofMinutes(1), progress.maxRemaining());
         assertThat(number(atTarget, "DBSIZE")).isLessThan(10_000);
     }
 
     @Test
-    void batchesFollowThePingWithinLimits() {
+    void batchSizeAdaptsToLatencyWithinLimits() {
         BatchSizer budget = new BatchSizer(
-                nodes, new Server(nodes.line(from), new Halt()), new Throttle(Duration.ofNanos(300_000), 0, 0));
-        budget.tookAlone(5_000_000);
-        IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_400_000));
+                nodes,
+                new CopyConnection(nodes.newClient(from), new AbortSignal()),
+                new Throttle(Duration.ofNanos(300_000), 0, 0));
+        budget.recordBaseline(5_000_000);
+        IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_400_000));
         assertThat(budget.size()).isEqualTo(150);
-        IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_200_000));
+        IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_200_000));
         assertThat(budget.size()).isEqualTo(900);
     }
 
     @Test
     void anExpiryFollowsTheClockOfTheTarget() {
-        assertThat(new ClockGap(-3, 2).ahead()).isZero();
-        Reading reading = new Reading(new Key(word("k")), "string", 100_000, word("v"), null, null);
-        assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead())
+        assertThat(new ClockSkew(-3, 2).offsetMillis()).isZero();
+        KeySnapshot reading = new KeySnapshot(new Key(toArgument("k")), "string", 100_000, toArgument("v"), null, null);
+        assertThat(CopyTarget.commands(List.of(reading), new ClockSkew(-60_002, -60_000).offsetMillis())
                         .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));
     }
 
     @Test
-    void errorsTellWhichServerOfANodeIsMeant() throws IOException {
+    void errorsIncludeTheServerAddress() throws IOException {
         Node next = from.withAddress(to.address());
         MovingKeys moving = MovingKeys.of(Topology.of(from), Topology.of(next));
         Copier replacing = new Copier(nodes, moving, List.of(from), List.of(next), Throttle.DEFAULT);
@@ -216,13 +218,14 @@ class CopierTest extends TwoServers {
         replacing.copy().join();
         run(atTarget, "DEL k");
         assertThat(failure(replacing.compare())).hasMessageContainingAll("from " + oldServer, "at " + newServer);
-        assertThat(failure(new Server(nodes.line(next), new Halt()).ask("RESTORE")))
+        assertThat(failure(new CopyConnection(nodes.newClient(next), new AbortSignal()).execute("RESTORE")))
                 .hasMessageContaining("RESTORE failed at " + newServer);
-        assertThat(failure(nodes.line(next).ask("RESTORE"))).hasMessageContaining("RESTORE failed at " + newServer);
+        assertThat(failure(nodes.newClient(next).execute("RESTORE")))
+                .hasMessageContaining("RESTORE failed at " + newServer);
     }
 
     @Test
-    void theLatestExpiryIsNotLost() throws IOException {
+    void maximumExpiryIsPreserved() throws IOException {
         run(atSource, "SET k v PXAT " + Long.MAX_VALUE);
         copier.copy().join();
         copier.compare().join();
@@ -237,6 +240,6 @@ class CopierTest extends TwoServers {
         copier.catchUp().join();
         await().until(() -> number(atTarget, "EXISTS session") == 0);
         assertThat(copier.finish().join()).isTrue();
-        assertThat(atSource.ask("INFO stats")).contains("expired_keys:1\r");
+        assertThat(atSource.call("INFO stats")).contains("expired_keys:1\r");
     }
 }

@@ -37,7 +37,7 @@ class RefusedDumpTest extends TwoServers {
         copier.compare().join();
         run(atSource, "HDEL hash f1; LPOP list; SREM set m1; XACK stream g 1-1; XGROUP CREATECONSUMER stream g ben");
         copier.catchUp().join();
-        copier.copyBig(copier.restless()).join();
+        copier.copyBig(copier.dirtyBigKeys()).join();
         assertThat(copier.finish().join()).isTrue();
 
         for (String read : List.of(
@@ -54,7 +54,7 @@ class RefusedDumpTest extends TwoServers {
                 "XGROUP CREATECONSUMER stream g ben",
                 "XREADGROUP GROUP g ben COUNT 1 STREAMS stream >",
                 "XPENDING empty g")) {
-            assertThat(atTarget.ask(read)).as(read).doesNotStartWith("-").isEqualTo(atSource.ask(read));
+            assertThat(atTarget.call(read)).as(read).doesNotStartWith("-").isEqualTo(atSource.call(read));
         }
         assertThat(number(atTarget, "PTTL list")).isBetween(1L, 1_000_000L);
     }
@@ -64,7 +64,7 @@ class RefusedDumpTest extends TwoServers {
         copier.copy().join();
         run(atSource, "HSET late f v");
         assertThat(copier.finish().join()).isTrue();
-        assertThat(atTarget.ask("HGET late f")).contains("v");
+        assertThat(atTarget.call("HGET late f")).contains("v");
     }
 
     @ParameterizedTest
@@ -73,9 +73,9 @@ class RefusedDumpTest extends TwoServers {
         "XADD k IDMP p i * f v, stream",
         "ARSET k 0 v, array"
     })
-    void whatCannotBeCarriedIsRefusedByName(String commands, String what) throws IOException {
+    void unsupportedKeyFailsTheCopyWithItsName(String commands, String what) throws IOException {
         for (String command : commands.split("; ", -1)) {
-            atSource.send(TestClient.request(TestClient.words(command)));
+            atSource.send(TestClient.request(TestClient.splitArguments(command)));
             assumeTrue(atSource.read()[0] != '-', "the source is too old for " + command);
         }
         assertThat(failure(copier.copy())).hasMessageContainingAll("the key \"k\"", what, "node \"t\"");

@@ -1,13 +1,13 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.Words.command;
+import static dev.clockwise.wire.reply.RespConversions.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
@@ -46,7 +46,7 @@ abstract class TwoServers {
     final RedisServer target;
     final TestClient atTarget;
     final Node to;
-    final Nodes nodes;
+    final NodeClientFactory nodes;
     final Copier copier;
 
     TwoServers() throws IOException, InterruptedException {
@@ -57,7 +57,7 @@ abstract class TwoServers {
         target = RedisServer.start(binaryOfTarget, "--enable-debug-command", "yes");
         atTarget = target.connect();
         to = Node.of("t").withAddress("127.0.0.1:" + target.port());
-        nodes = Nodes.open(
+        nodes = NodeClientFactory.open(
                 List.of(from, to),
                 1,
                 options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
@@ -81,7 +81,7 @@ abstract class TwoServers {
     /** Runs commands that are parted by semicolons. */
     static void run(TestClient talk, String commands) throws IOException {
         for (String each : commands.split("; ", -1)) {
-            assertThat(talk.ask(each)).as(each).doesNotStartWith("-");
+            assertThat(talk.call(each)).as(each).doesNotStartWith("-");
         }
     }
 
@@ -108,13 +108,13 @@ abstract class TwoServers {
 
     /** The servers' own digest covers names, values, and whether a key expires. It leaves the groups of streams out. */
     final void assertEqualServers(String... streams) throws IOException {
-        assertThat(atTarget.ask("DBSIZE")).isEqualTo(atSource.ask("DBSIZE"));
-        assertThat(atTarget.ask("DEBUG DIGEST")).startsWith("+").isEqualTo(atSource.ask("DEBUG DIGEST"));
+        assertThat(atTarget.call("DBSIZE")).isEqualTo(atSource.call("DBSIZE"));
+        assertThat(atTarget.call("DEBUG DIGEST")).startsWith("+").isEqualTo(atSource.call("DEBUG DIGEST"));
         for (String stream : streams) {
             byte[][] read = command("EVAL", CONTENT, 1, stream);
-            assertThat(new String(atTarget.ask(read), UTF_8))
+            assertThat(new String(atTarget.call(read), UTF_8))
                     .startsWith("*")
-                    .isEqualTo(new String(atSource.ask(read), UTF_8));
+                    .isEqualTo(new String(atSource.call(read), UTF_8));
         }
     }
 

@@ -26,7 +26,7 @@ class DocumentedAclTest extends OnTwoServers {
                 .findFirst()
                 .orElseThrow();
         for (TestClient server : List.of(first, second)) {
-            assertThat(server.ask(acl)).isEqualTo(OK);
+            assertThat(server.call(acl)).isEqualTo(OK);
             server.send("CONFIG", "SET", "save", "3600 1");
             server.read();
         }
@@ -35,20 +35,20 @@ class DocumentedAclTest extends OnTwoServers {
         fleet = closedLater(TestFleet.ofNodes(folder, List.of(a)));
         TestClient blocked = client();
         send(blocked, "XREAD BLOCK 0 STREAMS s $");
-        client().ask("PSUBSCRIBE *");
-        client().ask("SCRIPT LOAD return(1)");
-        client().ask("HSET h f v");
+        client().call("PSUBSCRIBE *");
+        client().call("SCRIPT LOAD return(1)");
+        client().call("HSET h f v");
         awaitBlocked(first, 1);
 
         try (TopologySource source = TopologySource.open(fleet.file());
-                Mover mover = Mover.open(source, MoveOptions.of("move").withPatience(Duration.ofSeconds(10)))) {
+                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)))) {
             assertThat(Preflight.of(source, source.current(), after, false, options -> options)
                             .findings())
                     .noneMatch(finding -> finding.text().matches(".*(forbids|refuses).*"));
             assertThat(mover.move(fleet.topology(), after).problem()).isNull();
         }
-        client().ask("XADD s 1-1 f v");
+        client().call("XADD s 1-1 f v");
         assertThat(reply(blocked)).contains("1-1");
-        assertThat(first.ask("ACL LOG") + second.ask("ACL LOG")).isEqualTo("*0\r\n*0\r\n");
+        assertThat(first.call("ACL LOG") + second.call("ACL LOG")).isEqualTo("*0\r\n*0\r\n");
     }
 }

@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.mover.move.Outcome.End;
+import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -98,7 +98,7 @@ class MoverTest {
         RedisServer server = RedisServer.start();
         Node node = Node.of(id).withAddress("127.0.0.1:" + server.port());
         servers.add(server);
-        talks.put(Nodes.place(node), server.connect());
+        talks.put(NodeClientFactory.hostAndPort(node), server.connect());
         return node;
     }
 
@@ -109,11 +109,11 @@ class MoverTest {
         patience = LONG;
         forced = false;
         for (TestClient talk : talks.values()) {
-            talk.ask("ACL SETUSER default +@all");
+            talk.call("ACL SETUSER default +@all");
             talk.send("CONFIG", "SET", "save", "");
             talk.read();
-            talk.ask("CONFIG SET maxmemory 0");
-            talk.ask("FLUSHALL");
+            talk.call("CONFIG SET maxmemory 0");
+            talk.call("FLUSHALL");
         }
         for (Node node : two.nodes()) {
             ask(node, "MSET " + String.join(" value ", keysOf(two, node)) + " value");
@@ -139,10 +139,10 @@ class MoverTest {
     void aNodeJoinsAndLeavesUnderWrites() {
         List<String> counters = KEYS.stream().limit(40).map(key -> "n" + key).toList();
         underWrites(counters.stream().map(key -> "INCR " + key).toList(), () -> {
-            Outcome joined = assertEnds(End.MOVED, move(three));
+            MoveOutcome joined = assertEnds(Status.MOVED, move(three));
             assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
             assertThat(joined.hold()).isPositive();
-            assertEnds(End.MOVED, move(LastMove.in(source).orElseThrow().before()));
+            assertEnds(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
         });
         two.nodes().forEach(node -> ask(node, "DEL " + String.join(" ", counters)));
         assertServes(two);
@@ -151,7 +151,7 @@ class MoverTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"zk", "etcd"})
-    void soItDoesInAStore(String scheme) throws Exception {
+    void nodeJoinsAndLeavesUnderWritesWithARemoteStore(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 1)) {
             follow(ensemble.name("/site"));
             aNodeJoinsAndLeavesUnderWrites();
@@ -166,17 +166,17 @@ class MoverTest {
         Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(big));
-        Outcome outcome = assertEnds(End.MOVED, move(three));
-        assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was given up"));
+        MoveOutcome outcome = assertEnds(Status.MOVED, move(three));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was released"));
         assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
         assertThat(outcome.attempts()).isOne();
         assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
-        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(End.MOVED, move(two)));
+        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(Status.MOVED, move(two)));
     }
 
     @Test
-    void otherRulesAndOtherMachinesAreMovesToo() {
+    void changingThePlacementOrAnAddressMovesKeys() {
         Topology slots = two.withRule(SlotsRule.NATIVE);
         Topology swapped = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
         for (Topology next : List.of(
@@ -185,17 +185,17 @@ class MoverTest {
                 swapped,
                 swapped.with(b.withAddress(c.address())),
                 three.withRule(RendezvousRule.NATIVE))) {
-            assertEnds(End.MOVED, move(next));
+            assertEnds(Status.MOVED, move(next));
             assertServes(next);
         }
     }
 
     @Test
-    void straysAreNotCopiedAndDoNotComeToLife() {
+    void strayKeysAreNeitherCopiedNorServed() {
         String stray = unusedKey(a, c);
         ask(b, "SET " + stray + " old");
         ask(c, "SET " + stray + " old");
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
         assertThat(ask(b, "DEL " + stray)).as("it may be an only copy").isEqualTo(":1\r\n");
         assertServes(three);
     }
@@ -205,18 +205,18 @@ class MoverTest {
         try (FaultProxy alias = FaultProxy.start(servers.get(0).port())) {
             assertThat(move(two.with(a.withAddress("127.0.0.1:" + alias.port())))
                             .problem())
-                    .contains("are one server");
+                    .contains("are the same server");
         }
         assertServes(two);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"BEGIN", "CLEAN", "COMPARE", "SEAL", "SWITCH"})
-    void aStopLeavesAllAsItWas(Step step) {
+    void stoppedMoveLeavesTheFleetUnchanged(Step step) {
         faults.put(step, Mover::stop);
-        assertEnds(End.CANCELLED, move(three));
+        assertEnds(Status.CANCELLED, move(three));
         assertServes(two);
-        assertThat(LastMove.in(source)).isEmpty();
+        assertThat(LastMove.find(source)).isEmpty();
     }
 
     @ParameterizedTest
@@ -224,7 +224,7 @@ class MoverTest {
     void theNextMoverEndsTheWorkOfADeadOne(Step step) {
         Topology replaced = two.with(b.withAddress(c.address()));
         die(step, replaced);
-        assertEnds(End.MOVED, run(source, mover -> mover.move(two, replaced)));
+        assertEnds(Status.MOVED, run(source, mover -> mover.move(two, replaced)));
         assertServes(replaced);
 
         ask(b, "SET " + keysOf(two, b).get(0) + " other");
@@ -236,36 +236,36 @@ class MoverTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aServerThatHasJoinedAnotherFleetIsLeftAlone(int versionsBehind) throws IOException {
-        assertEnds(End.MOVED, move(two.minus("b")));
+        assertEnds(Status.MOVED, move(two.minus("b")));
         String runId = ask(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-        String fence = Fence.text(source.current().version() - versionsBehind, runId);
+        String fence = Fence.encode(source.current().version() - versionsBehind, runId);
         String key = keysOf(two, b).get(0);
         try (TestClient other = servers.get(1).connect()) {
             other.send("MSET", Fence.KEY, fence, key, "other");
             other.read();
         }
         assertThat(run(source, Mover::cancel).removed()).isZero();
-        assertEnds(End.MOVED, move(three.minus("b")));
+        assertEnds(Status.MOVED, move(three.minus("b")));
         assertThat(ask(b, "GET " + key)).contains("other");
     }
 
     @Test
     void aServerOutsideTheFleetIsCleanedOnlyByForce() {
         die(Step.REMOVE, two.minus("b"));
-        assertThat(run(source, Mover::cancel).problem()).contains(Nodes.place(b), "--force");
-        assertEnds(End.CANCELLED, run(source, Mover::cancelByForce));
+        assertThat(run(source, Mover::cancel).problem()).contains(NodeClientFactory.hostAndPort(b), "--force");
+        assertEnds(Status.CANCELLED, run(source, Mover::cancelByForce));
         assertServes(two.minus("b"));
     }
 
     @Test
-    void aLossAtTheNewOwnerIsToldBeforeAnybodyForces() {
+    void dataLossOnTheNewOwnerIsReportedBeforeForceIsSuggested() {
         die(Step.REMOVE, two.minus("b"));
         ask(a, "FLUSHALL");
         assertThat(run(source, Mover::cancel).problem()).contains("only copies");
     }
 
     @Test
-    void aCancelledMoveDoesNotHideALossFromTheWayBack() {
+    void canceledMoveDoesNotHideDataLossFromAReverseMove() {
         die(Step.REMOVE, three);
         ask(c, "FLUSHALL");
         die(Step.CLEAN, three.minus("b"));
@@ -274,28 +274,28 @@ class MoverTest {
     }
 
     @Test
-    void theCopiesOfAKilledWayBackAreNoRisk() {
-        assertEnds(End.MOVED, move(three));
+    void copiesOfAKilledReverseMoveAreNotReportedAsARisk() {
+        assertEnds(Status.MOVED, move(three));
         die(Step.HOLD, two);
         assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
     }
 
     @Test
-    void norAreTheyAfterARouterHasEndedItsHold() {
-        assertEnds(End.MOVED, move(three));
+    void copiesOfAMoveAbortedByARouterAreNotReportedAsARisk() {
+        assertEnds(Status.MOVED, move(three));
         die(Step.SWITCH, two);
         publish(source.current().topology(), "router: the hold is past its deadline");
         assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
     }
 
     @Test
-    void aCancelThatComesTooLateSaysSo() {
+    void cancelAfterTheCutoverReportsThatItIsTooLate() {
         List<Mover> cancelling = new ArrayList<>();
         faults.put(Step.SWITCH, mover -> cancelling.add(Mover.open(source, MoveOptions.of("cancel"))));
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
         try (Mover late = cancelling.get(0)) {
-            Outcome outcome = late.cancel();
-            assertThat(outcome.end()).isEqualTo(End.OVERTAKEN);
+            MoveOutcome outcome = late.cancel();
+            assertThat(outcome.status()).isEqualTo(Status.OVERTAKEN);
             assertThat(outcome.problem()).contains("nothing was cancelled", "--reverse");
         }
         assertServes(three);
@@ -314,12 +314,12 @@ class MoverTest {
             publish(before, "apply");
             die(Step.HOLD, before.plus(c));
         }
-        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
         assertThat(ask(c, "KEYS k*")).startsWith("*0");
     }
 
     @Test
-    void aTargetMayBeTheSilentSourceUnderAnotherName() {
+    void cleanupKeepsKeysIfTheTargetMayBeAnAliasOfAnUnreachableSource() {
         publish(two.with(b.withAddress("127.0.0.1:1")), "apply");
         Revision now = source.current();
         source.propose(now.version(), now.thenCopying(two), "a mover that died at once")
@@ -335,11 +335,11 @@ class MoverTest {
         try (RedisServer first = RedisServer.start();
                 FaultProxy address = FaultProxy.start(first.port())) {
             faults.put(step, mover -> {
-                address.target(servers.get(2).port());
+                address.setTarget(servers.get(2).port());
                 first.close();
             });
-            Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
-            assertThat(outcome.end()).isEqualTo(End.MOVED);
+            MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
+            assertThat(outcome.status()).isEqualTo(Status.MOVED);
             assertThat(outcome.removed()).isZero();
             assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
             assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
@@ -350,9 +350,9 @@ class MoverTest {
     @Test
     void theDeathOfATargetEndsTheRemoval() throws Exception {
         RedisServer target = RedisServer.start();
-        Progress killing = new Progress() {
+        MoveListener killing = new MoveListener() {
             @Override
-            public void removed(long keys) {
+            public void onRemoved(long keys) {
                 target.close();
             }
         };
@@ -364,7 +364,7 @@ class MoverTest {
         try (target;
                 Mover mover = Mover.open(source, slow)) {
             die(Step.REMOVE, after);
-            Outcome outcome = mover.cancel();
+            MoveOutcome outcome = mover.cancel();
             assertThat(outcome.problem()).contains("node \"c\"");
             assertThat(outcome.removed()).isLessThan(keysOf(three, c).size());
         }
@@ -377,14 +377,15 @@ class MoverTest {
         AtomicLong checks = new AtomicLong();
         BooleanSupplier lateCheck = () -> {
             if (checks.incrementAndGet() == 3) { // the last check before the first batch
-                assertEnds(End.MOVED, move(two.minus("b")));
+                assertEnds(Status.MOVED, move(two.minus("b")));
             }
             return true;
         };
-        try (Audit audit = Audit.walk(plain, Placement.of(two), 1000, MoverTest::patient)) {
-            assertThat(audit.removal(lateCheck, true).run(() -> true).stopped()).contains("MULTI failed");
+        try (Audit audit = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
+            assertThat(audit.removal(lateCheck, true).run(() -> true).stopReason())
+                    .contains("MULTI failed");
         }
-        try (Audit late = Audit.walk(plain, Placement.of(two), 1000, MoverTest::patient)) {
+        try (Audit late = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
             assertThat(late.counts().get(0).problem()).contains("fenced");
             assertThat(late.removal(() -> true, true).run(() -> true).removed()).isZero();
         }
@@ -394,60 +395,60 @@ class MoverTest {
     @Test
     void copiesForAnotherTargetAreRemoved() {
         die(Step.SWITCH, three);
-        assertEnds(End.MOVED, move(two.minus("b")));
+        assertEnds(Status.MOVED, move(two.minus("b")));
         assertServes(two.minus("b"));
     }
 
     @Test
     void theOriginalsStayIfTheTargetIsAppliedWithoutAMove() {
         faults.put(Step.COPY, mover -> publish(three, "apply"));
-        assertThat(move(three).end()).isEqualTo(End.OVERTAKEN);
+        assertThat(move(three).status()).isEqualTo(Status.OVERTAKEN);
         assertThat(move(three).removed()).isZero();
     }
 
     @Test
     void aRollbackEndsTheRemoval() {
         faults.put(Step.REMOVE, mover -> publish(two, "rollback"));
-        Outcome outcome = move(three);
+        MoveOutcome outcome = move(three);
         assertThat(outcome.problem()).contains("rollback");
         assertThat(outcome.removed()).isZero();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CLEAN", "SWITCH"})
-    void anOvertakenMoverGivesWay(Step step) {
-        faults.put(step, mover -> assertEnds(End.MOVED, move(three)));
-        assertThat(move(three).end()).isEqualTo(End.OVERTAKEN);
+    void supersededMoverStops(Step step) {
+        faults.put(step, mover -> assertEnds(Status.MOVED, move(three)));
+        assertThat(move(three).status()).isEqualTo(Status.OVERTAKEN);
         assertServes(three);
     }
 
     @ParameterizedTest
     @CsvSource({"router: the hold is past its deadline, MOVED", "clockwise move --cancel, CANCELLED"})
-    void itBeginsAgainAfterADeadlineButNotAfterACancel(String command, End end) {
+    void moveRestartsAfterAHoldDeadlineButNotAfterACancel(String command, Status end) {
         faults.put(Step.SWITCH, mover -> publish(two, command));
         assertEnds(end, move(three));
-        assertServes(end == End.MOVED ? three : two);
+        assertServes(end == Status.MOVED ? three : two);
     }
 
     @Test
     void aCancelMayRaceWithTheDeadline() {
         die(Step.SWITCH, three);
         faults.put(Step.CANCEL, mover -> publish(two, "router: the hold is past its deadline"));
-        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
         assertServes(two);
     }
 
     @Test
-    void itBeginsAgainAfterAFlush() {
+    void moveRestartsAfterAFlush() {
         faults.put(Step.LAST_COPY, mover -> ask(c, "FLUSHALL"));
-        assertThat(assertEnds(End.MOVED, move(three)).attempts()).isEqualTo(2);
+        assertThat(assertEnds(Status.MOVED, move(three)).attempts()).isEqualTo(2);
         assertServes(three);
     }
 
     @Test
-    void itDoesNotBeginAgainForEver() {
-        Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:1")));
-        assertThat(outcome.end()).isEqualTo(End.FAILED);
+    void moveFailsAfterTooManyRestarts() {
+        MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:1")));
+        assertThat(outcome.status()).isEqualTo(Status.FAILED);
         assertThat(outcome.attempts()).isEqualTo(5);
         assertServes(two);
     }
@@ -461,9 +462,9 @@ class MoverTest {
         "PLAIN, LATE, 2",
         "PLAIN, NEVER, 2"
     })
-    void aPublishWithoutAnAnswerIsSettled(Revision.State state, UnclearSource.Arrival arrival, int attempts) {
-        Outcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(two, three));
-        assertThat(assertEnds(End.MOVED, outcome).attempts()).isEqualTo(attempts);
+    void publishWithALostReplyIsResolvedByRereading(Revision.State state, UnclearSource.Arrival arrival, int attempts) {
+        MoveOutcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(two, three));
+        assertThat(assertEnds(Status.MOVED, outcome).attempts()).isEqualTo(attempts);
         assertServes(three);
     }
 
@@ -477,12 +478,12 @@ class MoverTest {
                 TestClient earlier = named(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
                 TestClient plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 TestClient subscriber = named(0, "stopped/0123abcd")) {
-            assertThat(assertEnds(End.MOVED, move(three)).notes())
-                    .anyMatch(note -> note.contains("stopped/0123abcd has not followed"));
+            assertThat(assertEnds(Status.MOVED, move(three)).notes())
+                    .anyMatch(note -> note.contains("stopped/0123abcd has not reached"));
             assertThat(stopped.isClosed()).isTrue();
             assertThat(slow.isClosed()).isTrue();
             assertThat(earlier.isClosed()).isTrue();
-            assertThat(plate.ask("PING") + subscriber.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
+            assertThat(plate.call("PING") + subscriber.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
         }
     }
 
@@ -495,9 +496,9 @@ class MoverTest {
         try (Router healthy = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))));
                 TestClient atSource = named(0, "cut/0123abcd,version:" + heard);
                 TestClient atTarget = named(2, "cut/0123abcd,version:" + heard)) {
-            healthy.send(TestClient.words("GET k1")).join();
-            Outcome outcome = move(three);
-            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            healthy.send(TestClient.splitArguments("GET k1")).join();
+            MoveOutcome outcome = move(three);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("cut/0123abcd", "--force");
             rename(atSource, "gone");
             rename(atTarget, "gone");
@@ -506,17 +507,17 @@ class MoverTest {
     }
 
     @Test
-    void theLoserOfTwoMoversNamesItsCopies() {
+    void supersededMoverReportsItsLeftoverCopies() {
         faults.put(Step.HOLD, mover -> {
             Revision now = source.current();
             source.propose(now.version(), now.thenCopying(two.minus("b")), "another mover")
                     .toCompletableFuture()
                     .join();
         });
-        Outcome outcome = move(three);
-        assertThat(outcome.end()).isEqualTo(End.OVERTAKEN);
+        MoveOutcome outcome = move(three);
+        assertThat(outcome.status()).isEqualTo(Status.OVERTAKEN);
         assertThat(ask(c, "KEYS k*")).doesNotStartWith("*0");
-        assertThat(outcome.problem()).contains("copies", Nodes.place(c));
+        assertThat(outcome.problem()).contains("copies", NodeClientFactory.hostAndPort(c));
     }
 
     /** The other source stalls the mover's reads of small keys, and serves again only when the pause is over. */
@@ -545,7 +546,7 @@ class MoverTest {
                     })
                     .start();
         });
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
         assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
         assertThat(ask(c, "GET " + small)).contains("changed");
     }
@@ -555,7 +556,7 @@ class MoverTest {
         useSnapshots();
         three.nodes().forEach(node -> ask(node, "ACL SETUSER default -config"));
         faults.put(Step.HOLD, mover -> assertSaved(c));
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
     }
 
     @Test
@@ -565,7 +566,7 @@ class MoverTest {
         assertThat(move(three).problem()).contains("node \"c\"", "+bgsave");
         assertServes(two);
         forced = true;
-        assertThat(assertEnds(End.MOVED, move(three)).notes()).anyMatch(note -> note.contains("BGSAVE"));
+        assertThat(assertEnds(Status.MOVED, move(three)).notes()).anyMatch(note -> note.contains("BGSAVE"));
     }
 
     /** As if BEFORE and AFTER were swapped: the routers serve two nodes, and this document has three. */
@@ -574,10 +575,10 @@ class MoverTest {
         patience = Duration.ofMillis(10);
         publish(three, "a draft");
         try (TestClient router = named(0, "elsewhere/0123abcd,version:0")) {
-            Outcome outcome = move(two);
-            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            MoveOutcome outcome = move(two);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("no router follows", "elsewhere/0123abcd");
-            assertThat(router.ask("CLIENT SETNAME gone")).isEqualTo("+OK\r\n");
+            assertThat(router.call("CLIENT SETNAME gone")).isEqualTo("+OK\r\n");
         }
         assertThat(ask(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
         publish(two, "what the routers serve");
@@ -595,17 +596,17 @@ class MoverTest {
     }
 
     @Test
-    void aMoveThatTouchedNoServerExplainsNoKeys(@TempDir Path folder) throws IOException {
+    void moveThatModifiedNoServerDoesNotExcuseConflictingKeys(@TempDir Path folder) throws IOException {
         source.close();
         source = TopologySource.open(
                 Files.writeString(folder.resolve("draft.yaml"), TopologyDocument.write(three, DocumentFormat.YAML)));
         faults.put(Step.CLEAN, Mover::stop);
-        assertEnds(End.CANCELLED, move(two));
+        assertEnds(Status.CANCELLED, move(two));
         assertThat(findingsOfMoveTo(two)).contains("only copies");
     }
 
     @Test
-    void aRouterThatComesDuringTheCopyMustReachThemToo() throws IOException {
+    void routerThatStartsDuringTheCopyMustReachTheTargets() throws IOException {
         patience = Duration.ofMillis(10);
         try (TestClient router = named(0, "not-yet")) {
             faults.put(
@@ -613,9 +614,10 @@ class MoverTest {
                     mover -> rename(
                             router,
                             "walled/0123abcd,version:" + source.current().version()));
-            Outcome outcome = move(three);
-            assertThat(outcome.notes()).anyMatch(note -> note.contains("no connection to " + Nodes.place(c)));
-            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            MoveOutcome outcome = move(three);
+            assertThat(outcome.notes())
+                    .anyMatch(note -> note.contains("no connection to " + NodeClientFactory.hostAndPort(c)));
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
             rename(router, "gone");
         }
         assertServes(two);
@@ -626,8 +628,8 @@ class MoverTest {
         String big = unusedKey(a, c);
         ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
         faults.put(Step.SWITCH, mover -> ask(a, "CLIENT KILL TYPE normal"));
-        Outcome outcome = move(three);
-        assertThat(outcome.end()).isEqualTo(End.MOVED);
+        MoveOutcome outcome = move(three);
+        assertThat(outcome.status()).isEqualTo(Status.MOVED);
         assertThat(outcome.problem()).contains("node \"a\"");
         assertThat(outcome.originalsKept()).isFalse();
     }
@@ -637,10 +639,11 @@ class MoverTest {
         patience = Duration.ofMillis(10);
         try (TestClient router =
                 named(0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
-            Outcome outcome = move(three);
-            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            MoveOutcome outcome = move(three);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.notes())
-                    .anyMatch(note -> note.contains("walled/0123abcd has no connection to " + Nodes.place(c)));
+                    .anyMatch(note ->
+                            note.contains("walled/0123abcd has no connection to " + NodeClientFactory.hostAndPort(c)));
             assertThat(ask(c, "EXISTS " + Fence.KEY)).as("c is untouched").isEqualTo(":0\r\n");
             rename(router, "gone");
         }
@@ -649,17 +652,17 @@ class MoverTest {
 
     private static void rename(TestClient talk, String name) {
         try {
-            talk.ask("CLIENT SETNAME " + name);
+            talk.call("CLIENT SETNAME " + name);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Test
-    void aFullServerCanGiveKeys() {
+    void keysCanMoveOffAFullServer() {
         ask(a, "CONFIG SET maxmemory 1");
         assertThat(ask(a, "SET k v")).startsWith("-OOM");
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
         assertServes(three);
     }
 
@@ -668,7 +671,7 @@ class MoverTest {
     void aRouterThatIsAheadConfirmsNothing(long version) throws IOException {
         try (TestClient foreign = named(0, "foreign/0123abcd,version:" + version)) {
             assertThat(move(three).problem()).contains("follows another document");
-            foreign.ask("CLIENT SETNAME gone");
+            foreign.call("CLIENT SETNAME gone");
         }
         assertServes(two);
     }
@@ -677,7 +680,7 @@ class MoverTest {
     void theCopyIsSavedBeforeTheHold() throws IOException {
         useSnapshots();
         faults.put(Step.HOLD, mover -> assertSaved(c));
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
     }
 
     @Test
@@ -687,7 +690,7 @@ class MoverTest {
         ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
         faults.put(Step.SEAL, mover -> ask(a, "HSET " + big + " late 1"));
         faults.put(Step.REMOVE, mover -> assertSaved(c));
-        assertEnds(End.MOVED, move(three));
+        assertEnds(Status.MOVED, move(three));
     }
 
     @Test
@@ -695,7 +698,7 @@ class MoverTest {
         die(Step.REMOVE, three);
         useSnapshots();
         faults.put(Step.REMOVE, mover -> assertSaved(c));
-        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
     }
 
     private void useSnapshots() throws IOException {
@@ -716,7 +719,7 @@ class MoverTest {
             AtomicLong rounds = new AtomicLong();
             Runnable round = () -> {
                 List<CompletableFuture<Value>> replies = commands.stream()
-                        .map(line -> router.send(TestClient.words(line)))
+                        .map(line -> router.send(TestClient.splitArguments(line)))
                         .toList();
                 assertThat(replies)
                         .map(CompletableFuture::join)
@@ -761,20 +764,20 @@ class MoverTest {
         assertThatThrownBy(() -> move(target)).isInstanceOf(Killed.class);
     }
 
-    private Outcome move(Topology target) {
+    private MoveOutcome move(Topology target) {
         return run(source, mover -> mover.move(source.current().topology(), target));
     }
 
-    private Outcome run(TopologySource through, Function<Mover, Outcome> work) {
+    private MoveOutcome run(TopologySource through, Function<Mover, MoveOutcome> work) {
         AtomicReference<Mover> running = new AtomicReference<>();
-        Progress striking = new Progress() {
+        MoveListener striking = new MoveListener() {
             @Override
-            public void step(Step step) {
+            public void onStep(Step step) {
                 Optional.ofNullable(faults.remove(step)).ifPresent(fault -> fault.accept(running.get()));
             }
 
             @Override
-            public void found(BigKey key) {
+            public void onBigKey(BigKey key) {
                 bigKeys.add(key.name());
             }
         };
@@ -782,7 +785,7 @@ class MoverTest {
                 through,
                 MoveOptions.of("move")
                         .withProgress(striking)
-                        .withPatience(patience)
+                        .withRouterTimeout(patience)
                         .withForce(forced)
                         .withNodes(MoverTest::patient))) {
             running.set(mover);
@@ -790,19 +793,19 @@ class MoverTest {
         }
     }
 
-    private static Outcome assertEnds(End end, Outcome outcome) {
+    private static MoveOutcome assertEnds(Status end, MoveOutcome outcome) {
         assertThat(outcome.problem()).as("%s", outcome.notes()).isNull();
-        assertThat(outcome.end()).isEqualTo(end);
+        assertThat(outcome.status()).isEqualTo(end);
         return outcome;
     }
 
     /** The document is plain, and each server has exactly its own keys. */
     private void assertServes(Topology topology) {
-        assertThat(Leftovers.serves(source.current(), topology)).isTrue();
+        assertThat(LeftoverRemover.isStableAt(source.current(), topology)).isTrue();
         for (Node server : three.nodes()) {
             assertThat(ask(server, "KEYS *")
                             .lines()
-                            .filter(line -> !line.matches("[*$].*|" + Nodes.FENCE))
+                            .filter(line -> !line.matches("[*$].*|" + NodeClientFactory.FENCE_KEY))
                             .sorted()
                             .toList())
                     .as(server.id())
@@ -830,13 +833,14 @@ class MoverTest {
 
     private TestClient named(int server, String name) throws IOException {
         TestClient talk = servers.get(server).connect();
-        talk.ask("CLIENT SETNAME " + name);
+        talk.call("CLIENT SETNAME " + name);
         return talk;
     }
 
     private String ask(Node node, String line) {
         try {
-            return Objects.requireNonNull(talks.get(Nodes.place(node))).ask(line);
+            return Objects.requireNonNull(talks.get(NodeClientFactory.hostAndPort(node)))
+                    .call(line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

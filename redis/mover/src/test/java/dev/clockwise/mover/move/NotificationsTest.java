@@ -27,8 +27,8 @@ class NotificationsTest extends OnTwoServers {
 
     @BeforeEach
     void start() throws Exception {
-        first.ask("CONFIG SET notify-keyspace-events KEA");
-        second.ask("CONFIG SET notify-keyspace-events KEA");
+        first.call("CONFIG SET notify-keyspace-events KEA");
+        second.call("CONFIG SET notify-keyspace-events KEA");
         route(firstPort);
         client = client();
         listener = client();
@@ -39,14 +39,14 @@ class NotificationsTest extends OnTwoServers {
     @ParameterizedTest
     @ValueSource(
             strings = {"PSUBSCRIBE *", "PSUBSCRIBE __key*@0__:*", "SUBSCRIBE __keyevent@0__:del __keyevent@0__:set"})
-    void aMoveCausesNone(String subscription) throws Exception {
+    void moveCausesNoKeyspaceNotifications(String subscription) throws Exception {
         for (int i = 0; i < 100; i++) {
-            client.ask((i % 2 == 0 ? "SET k" : "SADD k") + i + " v");
+            client.call((i % 2 == 0 ? "SET k" : "SADD k") + i + " v");
         }
-        listener.ask(subscription);
+        listener.call(subscription);
         try (TopologySource source = TopologySource.open(fleet.file());
-                Mover mover = Mover.open(source, MoveOptions.of("move").withPatience(Duration.ofSeconds(10)))) {
-            Outcome outcome = mover.move(fleet.topology(), fleet.topology().plus(TestFleet.node('b', secondPort)));
+                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)))) {
+            MoveOutcome outcome = mover.move(fleet.topology(), fleet.topology().plus(TestFleet.node('b', secondPort)));
             assertThat(outcome.problem()).isNull();
             assertThat(outcome.removed()).isPositive();
         }
@@ -55,55 +55,55 @@ class NotificationsTest extends OnTwoServers {
 
     /** Other routers have switched, and the mover deletes already. */
     @Test
-    void aRouterThatHearsLateOfTheSwitchLosesNoneAndInventsNone() throws Exception {
-        listener.ask("PSUBSCRIBE __keyevent@0__:*");
-        first.ask("SET " + moves + " original");
+    void routerThatSeesTheCutoverLateDeliversExactNotifications() throws Exception {
+        listener.call("PSUBSCRIBE __keyevent@0__:*");
+        first.call("SET " + moves + " original");
         Revision hold = hold();
-        second.ask("APPEND " + moves + " copy");
+        second.call("APPEND " + moves + " copy");
         announceSwitch(hold);
-        second.ask("EXPIRE " + moves + " 1000");
-        first.ask("DEL " + moves);
+        second.call("EXPIRE " + moves + " 1000");
+        first.call("DEL " + moves);
         fleet.serve(hold.then(hold.next().orElseThrow()));
 
         assertThat(eventsUntilNow()).containsExactly("set " + moves, "expire " + moves);
     }
 
     @Test
-    void afterAHoldWithoutASwitchTheOldOwnerGoesOn() throws Exception {
-        listener.ask("PSUBSCRIBE __keyevent@0__:*");
+    void oldOwnerKeepsNotifyingAfterAReleasedHold() throws Exception {
+        listener.call("PSUBSCRIBE __keyevent@0__:*");
         Revision hold = hold();
-        second.ask("APPEND " + moves + " copy");
+        second.call("APPEND " + moves + " copy");
         announceSwitch(hold);
-        first.ask("INCR " + moves);
-        second.ask("DEL " + moves);
+        first.call("INCR " + moves);
+        second.call("DEL " + moves);
         fleet.serve(hold.then(hold.topology()));
 
         assertThat(eventsUntilNow()).containsExactly("incrby " + moves);
     }
 
     @Test
-    void aClientMayPublishOnTheseChannelsAndSeesNoneOfTheRouter() throws Exception {
+    void clientsMayPublishNotificationsAndDoNotSeeTheCutoverChannel() throws Exception {
         apply(Change.NODE_JOINS);
-        listener.ask("PSUBSCRIBE __key*");
+        listener.call("PSUBSCRIBE __key*");
         for (int i = 0; i < 10; i++) {
-            client.ask("PUBLISH __keyspace@0__:k" + i + " mine");
-            client.ask("PUBLISH __keyevent@0__:mine k" + i);
+            client.call("PUBLISH __keyspace@0__:k" + i + " mine");
+            client.call("PUBLISH __keyevent@0__:mine k" + i);
         }
         assertThat(eventsUntilNow()).hasSize(20);
-        assertThat(client.ask("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
+        assertThat(client.call("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
     }
 
     /** Redis 8.8 has these for the fields of hashes. The test publishes them, so that it runs on any version. */
     @Test
     void subkeyNotificationsComeFromTheOwnerToo() throws Exception {
         apply(Change.NODE_JOINS);
-        listener.ask("PSUBSCRIBE __*");
+        listener.call("PSUBSCRIBE __*");
         String key = moves + "a|b";
         for (TestClient server : List.of(first, second)) {
-            server.ask("PUBLISH __subkeyspace@0__:" + key + " hset|1:f");
-            server.ask("PUBLISH __subkeyevent@0__:hset " + key.length() + ":" + key + "|1:f");
-            server.ask("PUBLISH __subkeyspaceitem@0__:" + key + "\nf hset");
-            server.ask("PUBLISH __subkeyspaceevent@0__:hset|" + key + " 1:f");
+            server.call("PUBLISH __subkeyspace@0__:" + key + " hset|1:f");
+            server.call("PUBLISH __subkeyevent@0__:hset " + key.length() + ":" + key + "|1:f");
+            server.call("PUBLISH __subkeyspaceitem@0__:" + key + "\nf hset");
+            server.call("PUBLISH __subkeyspaceevent@0__:hset|" + key + " 1:f");
         }
         assertThat(eventsUntilNow()).hasSize(4);
     }
@@ -115,14 +115,14 @@ class NotificationsTest extends OnTwoServers {
     }
 
     private void announceSwitch(Revision hold) throws IOException {
-        first.ask("PUBLISH clockwise:switch " + hold.version());
-        second.ask("PUBLISH clockwise:switch " + hold.version());
+        first.call("PUBLISH clockwise:switch " + hold.version());
+        second.call("PUBLISH clockwise:switch " + hold.version());
     }
 
     /** The end of each channel's name, and the payload. A last write at each owner shows that no more will come. */
     private List<String> eventsUntilNow() throws IOException {
-        client.ask("SET " + moves + "end v");
-        client.ask("SET " + stays + "end v");
+        client.call("SET " + moves + "end v");
+        client.call("SET " + stays + "end v");
         List<String> events = new ArrayList<>();
         for (int ends = 0; ends < 2; ) {
             List<String> lines = reply(listener).lines().toList();

@@ -33,7 +33,7 @@ class RetryBackoffTest {
                     events.add("publish");
                     return CompletableFuture.failedFuture(new StoreException("store", "gave no answer"));
                 });
-        Waiting recording = done -> {
+        ThreadBlocker recording = done -> {
             if (!done.isDone()) {
                 events.add("wait");
             }
@@ -42,7 +42,7 @@ class RetryBackoffTest {
 
         try (EventLoops loops = EventLoops.start("test", 1);
                 Mover mover = new Mover(failing, MoveOptions.of("move"), loops, recording)) {
-            assertThat(mover.move(before, after).end()).isEqualTo(Outcome.End.FAILED);
+            assertThat(mover.move(before, after).status()).isEqualTo(MoveOutcome.Status.FAILED);
         }
 
         assertThat(events)

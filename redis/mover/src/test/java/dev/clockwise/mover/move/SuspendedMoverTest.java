@@ -27,19 +27,19 @@ class SuspendedMoverTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"allkeys-lru", "noeviction"})
-    void itLosesItsTrackingConnectionAndBeginsAgain(String policy) throws Exception {
-        first.ask("CONFIG SET maxmemory 16mb");
-        first.ask("CONFIG SET maxmemory-policy " + policy);
-        first.ask("EVAL for\ti=1,20000\tdo\tredis.call('SET',i,string.rep('v',400))end 0");
+    void suspendedMoverLosesItsTrackingConnectionAndRestarts(String policy) throws Exception {
+        first.call("CONFIG SET maxmemory 16mb");
+        first.call("CONFIG SET maxmemory-policy " + policy);
+        first.call("EVAL for\ti=1,20000\tdo\tredis.call('SET',i,string.rep('v',400))end 0");
         route(firstPort);
         TestClient client = client();
         try (TopologySource source = TopologySource.open(fleet.file());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
-            Progress suspending = new Progress() {
+            MoveListener suspending = new MoveListener() {
                 private boolean struck;
 
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     if (step == Step.COMPARE && !struck) {
                         struck = true;
                         CompletableFuture.runAsync(
@@ -50,8 +50,8 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withProgress(suspending).withPatience(Duration.ofSeconds(10));
-            Outcome outcome = new Mover(source, options, loops, CompletableFuture::join)
+                    MoveOptions.of("move").withProgress(suspending).withRouterTimeout(Duration.ofSeconds(10));
+            MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
                     .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
 
             assertThat(outcome.problem()).isNull();
@@ -65,7 +65,7 @@ class SuspendedMoverTest extends OnTwoServers {
     private void writeWhileTracked(TestClient client) {
         try {
             for (int i = 0; i < MOST_WRITES && (i % 100 != 0 || count(first, "tracking_clients") > 0); i++) {
-                assertThat(client.ask("SET " + LONG_NAME + " " + i)).isEqualTo(OK);
+                assertThat(client.call("SET " + LONG_NAME + " " + i)).isEqualTo(OK);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.WatchedPrimary;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -42,13 +42,13 @@ class TargetFailoverTest {
                 TestClient client = fleet.talk();
                 TopologySource source = TopologySource.open(fleet.file())) {
             for (int i = 0; i < 200; i++) {
-                client.ask("SET k" + i + " " + i);
+                client.call("SET k" + i + " " + i);
             }
             RedisServer old = group.primary();
             AtomicBoolean failed = new AtomicBoolean();
-            Progress faults = new Progress() {
+            MoveListener faults = new MoveListener() {
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     if (step == Step.COMPARE && !failed.getAndSet(true)) {
                         group.failOver();
                         until(() -> !group.primary().equals(old));
@@ -56,13 +56,13 @@ class TargetFailoverTest {
                 }
             };
 
-            Outcome outcome = move(source, fleet.topology().plus(group.node("b")), faults);
+            MoveOutcome outcome = move(source, fleet.topology().plus(group.node("b")), faults);
 
             assertThat(outcome.problem()).isNull();
             assertThat(outcome.attempts()).isGreaterThan(1);
             assertThat(outcome.removed()).isPositive();
             for (int i = 0; i < 200; i++) {
-                assertThat(client.ask("GET k" + i)).endsWith("\n" + i + "\r\n");
+                assertThat(client.call("GET k" + i)).endsWith("\n" + i + "\r\n");
             }
         }
     }
@@ -78,12 +78,12 @@ class TargetFailoverTest {
             WatchedPrimary.awaitStream(target, replica);
             ask(first, "SET key early");
             List<String> atRemoval = new CopyOnWriteArrayList<>();
-            Progress faults = new Progress() {
+            MoveListener faults = new MoveListener() {
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     try {
                         if (step == Step.HOLD) {
-                            link.become(Fault.slow(Duration.ofMillis(400), 1 << 20));
+                            link.setFault(NetworkFault.slow(Duration.ofMillis(400), 1 << 20));
                             ask(first, "SET key late");
                         } else if (step == Step.REMOVE) {
                             atRemoval.add(ask(replica, "GET key"));
@@ -94,7 +94,7 @@ class TargetFailoverTest {
                 }
             };
 
-            Outcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
+            MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
 
             assertThat(outcome.problem()).isNull();
             assertThat(atRemoval).containsExactly("$4\r\nlate\r\n");
@@ -111,18 +111,19 @@ class TargetFailoverTest {
                 TopologySource source = TopologySource.open(fleet.file())) {
             WatchedPrimary.awaitStream(target, replica);
             ask(first, "SET key value");
-            Progress faults = new Progress() {
+            MoveListener faults = new MoveListener() {
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     if (step == Step.COPY) {
-                        become(link, Fault.REFUSING);
+                        become(link, NetworkFault.REFUSING);
                         until(() -> ask(target, "INFO replication").contains("connected_slaves:0"));
-                        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> become(link, Fault.NONE));
+                        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
+                                .execute(() -> become(link, NetworkFault.NONE));
                     }
                 }
             };
 
-            Outcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
+            MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
 
             assertThat(outcome.problem()).isNull();
             assertThat(ask(replica, "GET key")).isEqualTo("$5\r\nvalue\r\n");
@@ -139,36 +140,36 @@ class TargetFailoverTest {
                 TopologySource source = TopologySource.open(fleet.file())) {
             ask(first, "SET key value");
             AtomicBoolean demoted = new AtomicBoolean();
-            Progress faults = new Progress() {
+            MoveListener faults = new MoveListener() {
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     if (step == Step.COPY && !demoted.getAndSet(true)) {
                         until(() -> ask(old, "REPLICAOF 127.0.0.1 " + successor.port())
                                 .startsWith("+OK"));
-                        address.target(successor.port());
+                        address.setTarget(successor.port());
                     }
                 }
             };
 
-            Outcome outcome = move(source, fleet.topology().with(TestFleet.node('a', address.port())), faults);
+            MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', address.port())), faults);
 
             assertThat(outcome.problem()).isNull();
             assertThat(ask(successor, "GET key")).isEqualTo("$5\r\nvalue\r\n");
         }
     }
 
-    private static void become(FaultProxy link, Fault fault) {
+    private static void become(FaultProxy link, NetworkFault fault) {
         try {
-            link.become(fault);
+            link.setFault(fault);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Outcome move(TopologySource source, Topology after, Progress faults) {
+    private static MoveOutcome move(TopologySource source, Topology after, MoveListener faults) {
         try (Mover mover = Mover.open(
                 source,
-                MoveOptions.of("move").withPatience(Duration.ofSeconds(10)).withProgress(faults))) {
+                MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)).withProgress(faults))) {
             return mover.move(source.current().topology(), after);
         }
     }

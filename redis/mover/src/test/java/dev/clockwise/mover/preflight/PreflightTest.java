@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
-import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FreePorts;
@@ -62,7 +62,7 @@ class PreflightTest {
         try (TestClient talk = server.connect()) {
             talk.send("EVAL", script, "0");
             assertThat(talk.read()).asString(StandardCharsets.UTF_8).doesNotStartWith("-");
-            talk.ask("PING");
+            talk.call("PING");
         }
     }
 
@@ -89,28 +89,28 @@ class PreflightTest {
     }
 
     @Test
-    void aSampleGivesTheCostAndNothingIsWritten() throws Exception {
+    void preflightEstimatesTheMoveWithoutWriting() throws Exception {
         RedisServer from = filled(server(), 5000);
         RedisServer to = server();
         Preflight preflight = check(from, to);
         assertThat(told(preflight)).isEmpty();
-        assertThat(preflight.sawAll()).isFalse();
+        assertThat(preflight.exact()).isFalse();
         assertThat(preflight.keys()).isEqualTo(5000);
         assertThat(preflight.bytes()).isBetween(5_000_000L, 6_000_000L);
         assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0)))
                 .hasSeconds(50);
-        assertThat(check(from, "127.0.0.1:" + to.port(), true).sawAll()).isTrue();
+        assertThat(check(from, "127.0.0.1:" + to.port(), true).exact()).isTrue();
         try (TestClient talk = to.connect()) {
-            assertThat(talk.ask("INFO persistence")).contains("rdb_changes_since_last_save:0");
+            assertThat(talk.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
         }
     }
 
     @Test
-    void unexplainedMemoryLeadsToTheBigKey() throws Exception {
+    void unexplainedMemoryTriggersABigKeySearch() throws Exception {
         RedisServer from = filled(server(), 5000);
         run(from, "for i = 1, 20000 do redis.call('HSET', 'big', i, string.rep('v', 1000)) end");
         Preflight preflight = check(from, server());
-        assertThat(preflight.sawAll()).isTrue();
+        assertThat(preflight.exact()).isTrue();
         assertThat(preflight.bigKeys()).extracting(BigKey::name).containsExactly("big");
     }
 
@@ -118,7 +118,7 @@ class PreflightTest {
     @CsvSource({"hash, 200, ''", "array, 10, WARNING", "array, 200, REFUSED"})
     void aKeyThatIsCopiedWholeIsAFinding(String type, long mebibytes, String level) {
         BigKey big = new BigKey("k".getBytes(StandardCharsets.UTF_8), type, 0, mebibytes << 20);
-        assertThat(Checks.wholeKeys(List.of(big)).stream()
+        assertThat(ServerChecks.checkWholeKeys(List.of(big)).stream()
                         .map(finding -> finding.level().name())
                         .collect(Collectors.joining()))
                 .isEqualTo(level);
@@ -173,7 +173,7 @@ class PreflightTest {
     }
 
     @Test
-    void theDocumentedRightsLeaveNoCheckOut() throws Exception {
+    void documentedAclAllowsEveryCheck() throws Exception {
         String manual = Files.readString(Path.of("../../docs/router.md"));
         String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
         assertThat(told(check(allowing(rules, "--save", "3600 1"), allowing(rules, "--save", "3600 1"))))
@@ -189,7 +189,7 @@ class PreflightTest {
         "-client +client|list +client|kill +client|tracking +client|setname +client|id +client|info, RISK rights, CLIENT UNBLOCK",
         "-@dangerous, REFUSED rights, INFO"
     })
-    void aCheckThatCannotBeMadeSaysSo(String rules, String finding, String command) throws Exception {
+    void skippedCheckIsReported(String rules, String finding, String command) throws Exception {
         assertThat(told(check(server("--save", "3600 1"), allowing("&* +@all " + rules, "--save", "3600 1"))))
                 .startsWith(finding)
                 .contains(command);
@@ -207,7 +207,7 @@ class PreflightTest {
         RedisServer from = allowing("&* +@all -publish");
         assertThat(told(check(from, server()))).isEmpty();
         try (TestClient subscriber = from.connect()) {
-            subscriber.ask("PSUBSCRIBE *");
+            subscriber.call("PSUBSCRIBE *");
             assertThat(told(check(from, server()))).startsWith("WARNING notifications");
         }
     }
@@ -219,7 +219,7 @@ class PreflightTest {
     void someRouterMustBeAbleToEndAHold(String rights, String finding) throws Exception {
         RedisServer from = server();
         try (TestClient router = from.connect()) {
-            router.ask("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
+            router.call("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
             assertThat(told(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
         }
     }
@@ -265,15 +265,15 @@ class PreflightTest {
     }
 
     @Test
-    void aServerOfSomebodyElseIsARisk() throws Exception {
+    void serverOfAnotherFleetIsARisk() throws Exception {
         RedisServer to = filled(server(), 7);
         try (TestClient client = to.connect();
                 TestClient monitor = to.connect();
                 TestClient router = to.connect()) {
-            client.ask("GET k1");
-            monitor.ask("INFO");
-            router.ask("CLIENT SETNAME other/0123abcd,version:1");
-            router.ask("GET k1");
+            client.call("GET k1");
+            monitor.call("INFO");
+            router.call("CLIENT SETNAME other/0123abcd,version:1");
+            router.call("GET k1");
             assertThat(told(check(server(), to)))
                     .contains(
                             "RISK not-empty: the move deletes 7 keys",
@@ -289,7 +289,7 @@ class PreflightTest {
     void aRouterThatFollowsSomethingElseIsNamed(long version, String finding) throws Exception {
         RedisServer from = server();
         try (TestClient router = from.connect()) {
-            router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0,store:writes");
+            router.call("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0,store:writes");
             assertThat(told(check(from, server()))).startsWith(finding).contains("r/0123abcd");
         }
     }
@@ -307,9 +307,9 @@ class PreflightTest {
         Node old = Node.of("a").withAddress("from:1");
         Node heir = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
-        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
-            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Sides.of(moving), 0);
-            assertThat(new Checks(
+        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
+            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
+            assertThat(new ServerChecks(
                                     Revision.of(Topology.of(old)),
                                     moving,
                                     List.of(survey(old, from, 0, none)),
@@ -337,10 +337,10 @@ class PreflightTest {
         Node a = Node.of("a").withAddress("a:1");
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
-        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
-            KeySample none = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Sides.of(moving), 0);
-            List<Survey> all = List.of(survey(a, one, format, none), survey(b, other, otherFormat, none));
-            assertThat(ReplicaChecks.ofServers(moving, all, all).stream()
+        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
+            KeySample none = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
+            List<ServerSurvey> all = List.of(survey(a, one, format, none), survey(b, other, otherFormat, none));
+            assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
                             .map(finding -> finding.level().name())
                             .collect(Collectors.joining()))
                     .isEqualTo(levels);
@@ -348,18 +348,18 @@ class PreflightTest {
     }
 
     /** The version of Valkey follows a slash. */
-    private static Survey survey(Node node, String version, int format, KeySample keys) {
+    private static ServerSurvey survey(Node node, String version, int format, KeySample keys) {
         Map<String, String> fields =
                 new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
         if (version.contains("/")) {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
-        return new Survey(
+        return new ServerSurvey(
                 node,
                 new InfoReply(fields),
                 null,
                 format,
-                new Rights(true, List.of(), List.of(), true, true, true),
+                new MovePermissions(true, List.of(), List.of(), true, true, true),
                 List.of(),
                 List.of(),
                 keys);

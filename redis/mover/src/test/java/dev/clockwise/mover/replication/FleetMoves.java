@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.topology.TopologySource;
@@ -34,15 +34,15 @@ final class FleetMoves {
         }
     }
 
-    static Outcome tryMove(ReplicatedFleet fleet, UnaryOperator<Topology> change) {
+    static MoveOutcome tryMove(ReplicatedFleet fleet, UnaryOperator<Topology> change) {
         Topology before = TopologyDocument.read(fleet.router.file());
         return withMover(fleet, mover -> mover.replicate(before, change.apply(before)));
     }
 
     static void move(ReplicatedFleet fleet, UnaryOperator<Topology> change) {
-        Outcome outcome = tryMove(fleet, change);
+        MoveOutcome outcome = tryMove(fleet, change);
         assertThat(outcome.problem()).isNull();
-        assertThat(outcome.end()).isEqualTo(Outcome.End.MOVED);
+        assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.MOVED);
         await(() -> fleet.router.revision().version() >= outcome.revision().version());
     }
 }

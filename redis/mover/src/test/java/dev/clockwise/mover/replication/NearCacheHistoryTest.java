@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -77,7 +77,7 @@ class NearCacheHistoryTest {
             }
             move(routers.get(0), topology -> topology.withReplicas(2));
             for (TestFleet router : routers) {
-                cache(router).keep(List.of(KEY));
+                cache(router).setKeys(List.of(KEY));
                 for (int writeEvery : List.of(20, Integer.MAX_VALUE)) {
                     clients.add(new Thread(() -> runClient(router, writeEvery), "client"));
                 }
@@ -87,9 +87,9 @@ class NearCacheHistoryTest {
                 awaitHits(routers);
                 FaultProxy primary = proxies.get(primary(routers.get(0)));
                 long resets = cache(routers.get(1)).meter().resets();
-                primary.cutOff("HELLO");
+                primary.isolateClient("HELLO");
                 await(() -> cache(routers.get(1)).meter().resets() > resets);
-                primary.become(Fault.NONE);
+                primary.setFault(NetworkFault.NONE);
                 awaitHits(routers);
                 killTracking(servers.get(primary(routers.get(0))));
             }
@@ -144,7 +144,7 @@ class NearCacheHistoryTest {
         try (TopologySource source = TopologySource.open(router.file());
                 Mover mover = Mover.open(source, MoveOptions.of("test").withSaving(false))) {
             Topology before = source.current().topology();
-            Outcome outcome = mover.replicate(before, change.apply(before));
+            MoveOutcome outcome = mover.replicate(before, change.apply(before));
             assertThat(outcome.problem()).isNull();
             await(() -> router.revision().version() >= outcome.revision().version());
         }
@@ -152,9 +152,9 @@ class NearCacheHistoryTest {
 
     private static void killTracking(RedisServer server) throws IOException {
         try (TestClient direct = server.connect()) {
-            Matcher tracking = Pattern.compile("(?m)^id=(\\d+) .* flags=\\w*t").matcher(direct.ask("CLIENT LIST"));
+            Matcher tracking = Pattern.compile("(?m)^id=(\\d+) .* flags=\\w*t").matcher(direct.call("CLIENT LIST"));
             while (tracking.find()) {
-                direct.ask("CLIENT KILL ID " + tracking.group(1));
+                direct.call("CLIENT KILL ID " + tracking.group(1));
             }
         }
     }
@@ -182,7 +182,7 @@ class NearCacheHistoryTest {
             return 0;
         }
         try {
-            String reply = talk.ask("INCR hot");
+            String reply = talk.call("INCR hot");
             long value =
                     reply.startsWith(":") ? Long.parseLong(reply.substring(1).strip()) : 0;
             acknowledgedAt.put(value, System.nanoTime());

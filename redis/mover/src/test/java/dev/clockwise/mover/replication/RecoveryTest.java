@@ -7,8 +7,8 @@ import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.mover.move.Loss;
 import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
@@ -38,22 +38,22 @@ class RecoveryTest {
             fleet.kill("a");
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
             fleet.kill("b");
-            assertThatThrownBy(() -> withMover(fleet, Mover::surveyLoss))
+            assertThatThrownBy(() -> withMover(fleet, Mover::assessLoss))
                     .hasMessageContaining("a recovery needs every node");
             fleet.start("a");
             fleet.start("b");
             await(() -> fleet.member("a").isInSync()
                     && fleet.member("b").since() > fleet.member("c").since()
                     && fleet.member("b").isInSync());
-            assertThat(client.ask("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
+            assertThat(client.call("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
 
-            Loss loss = withMover(fleet, Mover::surveyLoss);
+            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.awaitCalm();
             for (int i = 0; i < KEYS; i++) {
                 boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
-                assertThat(client.ask("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
+                assertThat(client.call("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
             }
         }
     }
@@ -72,20 +72,20 @@ class RecoveryTest {
             fleet.start("b");
             fleet.start("c", "--dir", disks.resolve("c").toString());
             try (TestClient client = fleet.router.talk()) {
-                await(() -> client.ask("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
+                await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
             }
             // A survey gives the empty node an incarnation. That must not make it look like one with data.
-            withMover(fleet, Mover::surveyLoss);
+            withMover(fleet, Mover::assessLoss);
             fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
             fleet.kill("b");
             fleet.start("b", "--dir", disks.resolve("empty").toString());
 
-            Loss loss = withMover(fleet, Mover::surveyLoss);
+            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isZero();
             assertThat(loss.affected()).isEqualTo(1);
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.assertPlaced(KEYS, "v");
-            assertThat(withMover(fleet, Mover::surveyLoss).isNothingToDo()).isTrue();
+            assertThat(withMover(fleet, Mover::assessLoss).isNothingToDo()).isTrue();
         }
     }
 
@@ -105,7 +105,7 @@ class RecoveryTest {
             fleet.start("a", "--dir", disk.toString());
             await(() -> !fleet.member("a").incarnation().equals(empty));
 
-            Loss loss = withMover(fleet, Mover::surveyLoss);
+            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isZero();
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.assertPlaced(KEYS, "v");

@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.testing.ReplicatedFleet;
@@ -146,9 +146,9 @@ class ReplicatedMoveTest {
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             fleet.fill(KEYS, "v");
             AtomicInteger removals = new AtomicInteger();
-            Progress publishing = new Progress() {
+            MoveListener publishing = new MoveListener() {
                 @Override
-                public void step(Step step) {
+                public void onStep(Step step) {
                     Revision now = source.current();
                     if (step == Step.REMOVE && removals.incrementAndGet() <= 4) {
                         source.propose(now.version(), now.then(now.topology()), "router")
@@ -206,17 +206,17 @@ class ReplicatedMoveTest {
             fleet.awaitState("a", Member.State.IN_SYNC);
             List<String> lists = List.of("list0", "list1", "list2", "list3", fleet.keyAt("newer", "a", "b"));
             for (String list : lists) {
-                assertThat(client.ask("RPUSH " + list + " x y")).isEqualTo(":2\r\n");
+                assertThat(client.call("RPUSH " + list + " x y")).isEqualTo(":2\r\n");
             }
             for (String write : List.of("SADD % 7", "ZADD % 1.5 m -inf n", "HSET % f v", "XADD % * f v")) {
                 String key = fleet.keyAt(write.substring(0, 4), "a", "b");
-                assertThat(client.ask(write.replace("%", key))).doesNotStartWith("-");
+                assertThat(client.call(write.replace("%", key))).doesNotStartWith("-");
             }
 
             move(fleet, topology -> topology.withReplicas(3));
             assertThat(lists)
                     .allSatisfy(
-                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.ask("LLEN " + list)));
+                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.call("LLEN " + list)));
         }
     }
 }

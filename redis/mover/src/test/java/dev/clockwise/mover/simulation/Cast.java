@@ -3,12 +3,12 @@ package dev.clockwise.mover.simulation;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
@@ -42,7 +42,7 @@ final class Cast {
     final List<ModelServer> servers;
     final List<RunningRouter> routers = new ArrayList<>();
     final List<RunningMover> movers = new ArrayList<>();
-    final List<Outcome> outcomes = new ArrayList<>();
+    final List<MoveOutcome> outcomes = new ArrayList<>();
 
     /** The options of the routers that start from now on. */
     ReplicationOptions replication = ReplicationOptions.DEFAULT;
@@ -86,7 +86,7 @@ final class Cast {
                 program,
                 router.fleet(),
                 router.fleet().loops().stream()
-                        .map(loop -> router.commands(loop, Admission.OPEN))
+                        .map(loop -> router.commands(loop, ClientPolicy.OPEN))
                         .toList());
         routers.add(running);
         program.end.then(() -> routers.remove(running));
@@ -107,7 +107,7 @@ final class Cast {
         startMover("remover", Mover::cancel);
     }
 
-    void startMover(String kind, Function<Mover, Outcome> work) {
+    void startMover(String kind, Function<Mover, MoveOutcome> work) {
         Program program = new Program(this, kind + ++programs, 1, store.newest());
         program.step = Step.BEGIN;
         // Only a forced move shuts out a router, which is what most rules are for.
@@ -115,9 +115,9 @@ final class Cast {
         MoveOptions options = MoveOptions.of(kind)
                 .withForce(forced)
                 .withNodes(program::named)
-                .withProgress(new Progress() {
+                .withProgress(new MoveListener() {
                     @Override
-                    public void step(Step step) {
+                    public void onStep(Step step) {
                         world.report("#", program, "begins", step);
                         program.step = step;
                         traffic.burst();
@@ -126,7 +126,7 @@ final class Cast {
                     }
 
                     @Override
-                    public void note(String line) {
+                    public void onNotice(String line) {
                         world.report("#", program, "notes:", line);
                     }
                 });
@@ -134,8 +134,8 @@ final class Cast {
         movers.add(running);
         program.end.then(() -> movers.remove(running));
         world.start(program.toString(), () -> {
-            Outcome outcome = work.apply(running.mover());
-            world.report("#", program, "ends:", outcome.end(), Objects.toString(outcome.problem(), ""));
+            MoveOutcome outcome = work.apply(running.mover());
+            world.report("#", program, "ends:", outcome.status(), Objects.toString(outcome.problem(), ""));
             outcomes.add(outcome);
             program.kill();
         });

@@ -44,7 +44,7 @@ final class Client implements ReplySink {
         world.report("client of", router, "asks", request);
         open.add(new Asked(request, then));
         byte[] bytes = Resp.texts(List.of(request.split(" ", -1))).getBytes(ISO_8859_1);
-        loop.execute(() -> requireNonNull(session).received(Unpooled.wrappedBuffer(bytes)));
+        loop.execute(() -> requireNonNull(session).onData(Unpooled.wrappedBuffer(bytes)));
     }
 
     @Override
@@ -79,7 +79,7 @@ final class Client implements ReplySink {
     }
 
     @Override
-    public void read(boolean wanted) {}
+    public void setReading(boolean wanted) {}
 
     @Override
     public String remoteAddress() {

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.Topology;
-import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.fleet.MovingKeys;
 import java.util.List;
@@ -132,7 +132,7 @@ final class Faults {
 
     /** FLUSHALL reaches the sources before the copy, and a target after it. */
     void halfAFlush() {
-        List<ModelServer> targets = Sides.of(MovingKeys.of(before, target)).targets().stream()
+        List<ModelServer> targets = Participants.of(MovingKeys.of(before, target)).targets().stream()
                 .map(cast::server)
                 .toList();
         cues.at(Step.CLEAN, mover -> {

@@ -27,7 +27,7 @@ class KeyHistoryTest {
             expired unseen   | true  | SET:(1):0:1 SET:(2):2:? EXPIRE:(2):5:? READ::6:7
             a missed WATCH   | false | APPEND:(1):0:1 APPEND_WATCHED:(2):2:3
             """)
-    void judges(String name, boolean right, String calls) {
+    void checksHistoriesForLinearizability(String name, boolean right, String calls) {
         assertThat(history(calls).violation().isEmpty()).as(name).isEqualTo(right);
     }
 
@@ -42,7 +42,7 @@ class KeyHistoryTest {
             gone later       | true  | (1)    | APPEND:(1):0:? READ::6:7
             read before      | false | ''     | APPEND:(1):0:? READ:(1):2:3
             """)
-    void judgesAGlimpse(String name, boolean right, String value, String calls) {
+    void checksReadsOfUnconfirmedWrites(String name, boolean right, String value, String calls) {
         KeyHistory history = history(calls);
         history.glimpse("here", value, 5, 5);
         assertThat(history.violation().isEmpty()).as(name).isEqualTo(right);
@@ -50,7 +50,7 @@ class KeyHistoryTest {
 
     @ParameterizedTest
     @CsvSource({"2, true", "4, false"})
-    void judgesOnlyTheCallsBeforeACut(long cut, boolean right) {
+    void checksOnlyCallsBeforeTheCutoff(long cut, boolean right) {
         KeyHistory history = history("APPEND:(1):0:1 READ::2:3");
         history.cut(cut);
         assertThat(history.violation().isEmpty()).isEqualTo(right);

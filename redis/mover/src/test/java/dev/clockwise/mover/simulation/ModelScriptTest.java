@@ -3,7 +3,7 @@ package dev.clockwise.mover.simulation;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class ModelScriptTest {
         Set<String> errors = new TreeSet<>();
         try (RedisServer server = RedisServer.start(0);
                 TestClient client = server.connect()) {
-            client.send("SCRIPT", "LOAD", NodeScript.source());
+            client.send("SCRIPT", "LOAD", ReplicationScript.source());
             // The script takes a missing key for an evicted one only if the server has evicted something.
             for (String line : List.of(
                     "SET x y",
@@ -61,11 +61,11 @@ class ModelScriptTest {
                 while (world.chance(15)) {
                     String lost = world.oneOf(
                             List.of(ModelScript.STATE, ModelScript.FLOORS, ModelScript.HINTS, ModelScript.GUARDS));
-                    client.ask("DEL " + lost);
+                    client.call("DEL " + lost);
                     model.evict(lost);
                 }
                 if (i > CALLS / 2 && world.below(200) == 0) {
-                    client.ask("FLUSHALL");
+                    client.call("FLUSHALL");
                     keys.run(new Command(List.of("FLUSHALL")));
                     model.flushed();
                 }

@@ -155,7 +155,7 @@ final class ModelServer {
             return found;
         }
         boolean claimed = found.startsWith("claim ");
-        if (claimed ? found.equals(claim) : found.equals(Fence.text(old, wanted.split(" ", -1)[1]))) {
+        if (claimed ? found.equals(claim) : found.equals(Fence.encode(old, wanted.split(" ", -1)[1]))) {
             fences.add(wanted);
             keys.set(Fence.KEY, wanted);
         } else if (!claimed) {

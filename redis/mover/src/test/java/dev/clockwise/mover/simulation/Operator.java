@@ -3,7 +3,7 @@ package dev.clockwise.mover.simulation;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.move.Loss;
+import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -96,11 +96,11 @@ final class Operator {
     /** Accepts the loss that the survey finds. If that fails, the recovery reports why. */
     void recover() {
         cast.startMover("recovery", mover -> {
-            Loss accepted;
+            RecoveryLoss accepted;
             try {
-                accepted = mover.surveyLoss();
+                accepted = mover.assessLoss();
             } catch (MoveException e) {
-                accepted = new Loss(List.of(), 0, 0, 0);
+                accepted = new RecoveryLoss(List.of(), 0, 0, 0);
             }
             return mover.recover(accepted);
         });

@@ -2,7 +2,7 @@ package dev.clockwise.mover.simulation;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.simulation.Run.Harm;
 import dev.clockwise.mover.simulation.Run.Violation;
 import dev.clockwise.mover.simulation.Traffic.Promise;
@@ -170,7 +170,7 @@ final class ReplicatedRun {
                 && cast.routers.stream().map(router -> router.fleet().table()).allMatch(table -> {
                     Membership membership = table.membership();
                     return table.version() == cast.store.newest().version()
-                            && (membership == null || membership.isCalm());
+                            && (membership == null || membership.isHealthy());
                 });
     }
 
@@ -226,10 +226,10 @@ final class ReplicatedRun {
     }
 
     private void requireMoved() {
-        for (Outcome outcome : cast.outcomes) {
+        for (MoveOutcome outcome : cast.outcomes) {
             require(
-                    outcome.end() == Outcome.End.MOVED && outcome.problem() == null,
-                    outcome.end() + ": " + outcome.problem());
+                    outcome.status() == MoveOutcome.Status.MOVED && outcome.problem() == null,
+                    outcome.status() + ": " + outcome.problem());
         }
     }
 

@@ -38,7 +38,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void theFirstSeedsDoNoHarm(ReplicationPlot plot) {
+    void initialSeedsViolateNoInvariant(ReplicationPlot plot) {
         seedsOf(plot).limit(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
     }
 
@@ -46,7 +46,7 @@ class ReplicationSimulationTest {
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void noLaterSeedDoesHarm(ReplicationPlot plot) {
+    void furtherSeedsViolateNoInvariant(ReplicationPlot plot) {
         seedsOf(plot).limit(HARMLESS_SEEDS).skip(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
     }
 
@@ -55,7 +55,7 @@ class ReplicationSimulationTest {
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     @Tag("long")
     @Tag("exhaustive")
-    void eachRuleIsNeeded(ReplicationRule rule) {
+    void disablingAnyProtocolRuleCausesAViolation(ReplicationRule rule) {
         assertThat(seedsOf(rule.plot)
                         .anyMatch(seed -> ReplicatedRun.of(seed, rule, null).stream()
                                 .anyMatch(found -> found.harm() == Harm.WRONG_VALUE)))

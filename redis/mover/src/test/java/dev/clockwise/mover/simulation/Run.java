@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -111,11 +111,11 @@ final class Run {
                 last.state() == Revision.State.PLAIN && last.topology().nodes().equals(target.nodes()),
                 Harm.BAD_SERVICE,
                 "a move in peace did not switch");
-        for (Outcome outcome : cast.outcomes) {
+        for (MoveOutcome outcome : cast.outcomes) {
             require(
-                    outcome.end() == Outcome.End.MOVED && outcome.problem() == null,
+                    outcome.status() == MoveOutcome.Status.MOVED && outcome.problem() == null,
                     Harm.BAD_SERVICE,
-                    outcome.end() + ": " + outcome.problem());
+                    outcome.status() + ": " + outcome.problem());
         }
         require(traffic.errors.isEmpty(), Harm.BAD_SERVICE, "errors in a move in peace: " + traffic.errors);
         if (plot == Plot.CALM) {

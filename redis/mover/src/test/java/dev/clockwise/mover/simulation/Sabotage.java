@@ -93,7 +93,7 @@ final class Sabotage implements Tampering {
     }
 
     private static @Nullable String passFence(ModelServer server, Command command) {
-        return command.readsFence() ? Resp.text(Fence.text(0, server.runId())) : null;
+        return command.readsFence() ? Resp.text(Fence.encode(0, server.runId())) : null;
     }
 
     private static @Nullable String skipFence(Command command) {

@@ -40,7 +40,7 @@ class SimulationTest {
 
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void oneSeedOfEachPlotDoesNoHarm() {
+    void oneSeedPerScenarioViolatesNoInvariant() {
         LongStream.range(0, PLOTS).forEach(SimulationTest::assertHarmless);
     }
 
@@ -48,7 +48,7 @@ class SimulationTest {
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void noSeedDoesHarm(Plot plot) {
+    void noSeedViolatesAnInvariant(Plot plot) {
         seedsOf(plot).limit(HARMLESS_SEEDS).forEach(SimulationTest::assertHarmless);
     }
 
@@ -56,7 +56,7 @@ class SimulationTest {
     @EnumSource
     @Tag("exhaustive")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void eachRuleIsNeeded(Rule rule) {
+    void disablingAnyProtocolRuleCausesAViolation(Rule rule) {
         Harm expected = rule == Rule.ABANDON ? Harm.ENDLESS_HOLD : Harm.WRONG_VALUE;
         assertThat(seedsOf(rule.plot)
                         .anyMatch(

@@ -74,7 +74,7 @@ final class Socket extends AbstractChannel {
         }
         for (Request request = reader.read(unread); request != null; request = reader.read(unread)) {
             List<String> words = new ArrayList<>();
-            for (int i = 0; i < request.arguments(); i++) {
+            for (int i = 0; i < request.argumentCount(); i++) {
                 words.add(request.argument(i).toString(ISO_8859_1));
             }
             request.release();

@@ -1,7 +1,7 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
@@ -9,16 +9,16 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Gather;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
@@ -28,18 +28,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends each command to the nodes that the planner selects, and releases their replies as they arrive. Implementations override
- * the steps in which they differ. Not thread-safe.
+ * Base class for backends. Sends each command to the nodes that the planner selects, and relays their replies as they
+ * arrive. Subclasses override the steps in which they differ. Not thread-safe.
  */
 public abstract class AbstractBackend implements Backend {
     private static final int SCAN_PAGE_SIZE = 1000;
 
     protected final FleetLoop loop;
     protected final RoutingTable table;
-    protected final Scripts scripts;
-    private final Planner planner;
+    protected final ScriptRegistry scripts;
+    private final RoutePlanner planner;
 
-    protected AbstractBackend(FleetLoop loop, Planner planner, Scripts scripts) {
+    protected AbstractBackend(FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts) {
         this.loop = loop;
         this.table = planner.table();
         this.planner = planner;
@@ -47,7 +47,7 @@ public abstract class AbstractBackend implements Backend {
     }
 
     @Override
-    public final Planner planner() {
+    public final RoutePlanner planner() {
         return planner;
     }
 
@@ -58,11 +58,11 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean supports(CommandSpec spec) {
-        return spec.treatment() != Treatment.REFUSED;
+        return spec.routingMode() != RoutingMode.REFUSED;
     }
 
     @Override
-    public boolean requiresEmptyPipeline(Treatment treatment) {
+    public boolean requiresEmptyPipeline(RoutingMode treatment) {
         return false;
     }
 
@@ -76,10 +76,10 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean tryExecute(Command command) {
-        if (command.treatment() != Treatment.KEYED || !command.failedAt().isNone()) {
+        if (command.treatment() != RoutingMode.KEYED || !command.failedNode().isNone()) {
             return false;
         }
-        Node owner = planner.onlyOwner(command.spec(), command.request());
+        Node owner = planner.singleKeyOwner(command.spec(), command.request());
         if (owner == null) {
             return false;
         }
@@ -87,7 +87,10 @@ public abstract class AbstractBackend implements Backend {
         return true;
     }
 
-    /** Sends a command with a single key. This common case needs no plan, and the call takes the request's own frame. */
+    /**
+     * Sends a single-key command. This is the fast path: it builds no plan, and the call takes ownership of the
+     * request's frame.
+     */
     protected void sendToOwner(Command command, Node owner) {
         write(command, owner, new Relay(command, owner, command.request().frame()));
     }
@@ -114,19 +117,19 @@ public abstract class AbstractBackend implements Backend {
     protected void broadcast(Command command, ReplyJoiner joiner) {
 
         switch (command.spec().name()) {
-            case "script|kill", "function|kill" -> kill(command, plan(command), joiner);
+            case "script|kill", "function|kill" -> killScript(command, plan(command), joiner);
             default -> sendPlan(command, plan(command), joiner);
         }
     }
 
-    protected final Plan plan(Command command) {
+    protected final RoutePlan plan(Command command) {
         return planner.plan(command.spec(), command.request());
     }
 
     /** Sends each part to its node. The client's reply waits for all parts, and for their follow-up work. */
-    protected final void sendPlan(Command command, Plan plan, ReplyJoiner joiner) {
-        Plan.Part first = plan.parts().get(0);
-        if (plan.join() == Gather.NONE
+    protected final void sendPlan(Command command, RoutePlan plan, ReplyJoiner joiner) {
+        RoutePlan.Part first = plan.parts().get(0);
+        if (plan.join() == ReplyAggregation.NONE
                 && plan.parts().size() == 1
                 && first.followUps().isEmpty()) {
             write(command, first.node(), new Relay(command, first.node(), first.frame()));
@@ -134,41 +137,44 @@ public abstract class AbstractBackend implements Backend {
         }
         JoinedReply joined = joinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
-            Plan.Part part = plan.parts().get(i);
+            RoutePlan.Part part = plan.parts().get(i);
             CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
-            part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::after)));
+            part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::afterSend)));
             write(command, part.node(), partCall(command, part, joined, i));
             sent.complete(command.session().connection(part.node()));
         }
     }
 
     /** Returns the call for one part of a joined reply. */
-    protected Call partCall(Command command, Plan.Part part, JoinedReply joined, int index) {
+    protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
         return joined.call(index, part.frame(), isRead(command.spec()));
     }
 
-    private static JoinedReply joinedReply(Command command, Plan plan, ReplyJoiner joiner) {
+    private static JoinedReply joinedReply(Command command, RoutePlan plan, ReplyJoiner joiner) {
         return new JoinedReply(
                 command.pending(),
                 replies -> joiner.join(command.spec(), plan, replies, command.client()),
                 plan.parts().size());
     }
 
-    /** A command for every node changes something if its reply is only an acknowledgement. */
+    /**
+     * Returns whether a command is read-only. A broadcast command counts as a write if its reply is only an
+     * acknowledgment.
+     */
     private static boolean isRead(CommandSpec spec) {
-        return spec.treatment() == Treatment.EVERY
-                ? spec.gather() != Gather.FIRST && spec.gather() != Gather.ANY
+        return spec.routingMode() == RoutingMode.EVERY
+                ? spec.aggregation() != ReplyAggregation.FIRST && spec.aggregation() != ReplyAggregation.ANY
                 : spec.kind() == CommandKind.READ;
     }
 
     /** Stops a script. That needs new connections, because the script may block a shared one. */
-    private void kill(Command command, Plan plan, ReplyJoiner joiner) {
+    private void killScript(Command command, RoutePlan plan, ReplyJoiner joiner) {
         command.session().awaitReplies();
         JoinedReply joined = joinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
-            Plan.Part part = plan.parts().get(i);
+            RoutePlan.Part part = plan.parts().get(i);
             NodeConnection connection =
-                    loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
+                    loop.openExclusive(part.node(), RedisProtocol.CONTROL).forClient();
             connection.send(
                     joined.call(i, part.frame(), false).countedAs(command.spec().kind()));
             connection.close();
@@ -188,7 +194,7 @@ public abstract class AbstractBackend implements Backend {
     public final Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node) {
         NodeConnection connection = client.session().connection(node);
         return cursor -> NodeClient.over(connection)
-                .ask(cursor.nextCommand(SCAN_PAGE_SIZE))
+                .execute(cursor.nextCommand(SCAN_PAGE_SIZE))
                 .thenApply(cursor::advance);
     }
 
@@ -196,11 +202,11 @@ public abstract class AbstractBackend implements Backend {
     protected void write(Command command, Node node, Call call) {
         ClientSession session = command.session();
         CommandSpec spec = command.spec();
-        session.send(session.connection(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));
+        session.send(session.connection(node), call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
     }
 
     /** Retries a command that was not sent, if its route may have changed. Returns false if the client must get the failure. */
-    protected boolean onFailure(Command command, Node node, Failure failure) {
+    protected boolean tryRetry(Command command, Node node, Failure failure) {
         return failure.kind() == Failure.Kind.DOWN && loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
     }
 
@@ -213,7 +219,7 @@ public abstract class AbstractBackend implements Backend {
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
         for (TransactionPart part : parts) {
             NodeConnection connection = transport(part.connection());
-            connection.send(part.queueCall().apply(OwnCall.encode("MULTI")).countedAs(CommandKind.KEYLESS));
+            connection.send(part.queueCall().apply(InternalCall.encode("MULTI")).countedAs(CommandKind.KEYLESS));
             for (QueuedCommand queued : part.commands()) {
                 connection.send(part.queueCall()
                         .apply(frameOf(queued))
@@ -233,7 +239,7 @@ public abstract class AbstractBackend implements Backend {
         return connection.transport();
     }
 
-    /** A whole command at one node. */
+    /** Forwards an unsplit command to one node. */
     private final class Relay extends RelayedCall {
         private final Command command;
         private final Node node;
@@ -245,9 +251,9 @@ public abstract class AbstractBackend implements Backend {
         }
 
         @Override
-        protected void failed(Failure failure) {
-            if (!onFailure(command, node, failure)) {
-                super.failed(failure);
+        protected void onFailure(Failure failure) {
+            if (!tryRetry(command, node, failure)) {
+                super.onFailure(failure);
             }
         }
     }

@@ -2,10 +2,10 @@ package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Call;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
@@ -14,17 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Executes commands on the nodes of one routing table. It decides which keys may be used together, where a command goes, what
- * follows a redirect or failure, and when a reply may be released.
+ * Executes commands on the nodes of one routing table. A backend decides which keys may be used together, where a
+ * command is sent, how redirects and failures are handled, and when a reply may be released to the client.
  *
- * <p>Each table has its own instance in each event loop, and the next table may select another implementation. So callers obtain
- * the backend for every attempt of a command. A method that throws {@code RefusedException} or {@code HeldException} has sent
- * nothing. Not thread-safe.
+ * <p>Each routing table has its own instance in each event loop, and the next table may select a different
+ * implementation, so callers must look up the backend for every attempt of a command. A method that throws
+ * {@code RefusedException} or {@code HeldException} has sent nothing. Not thread-safe.
  */
 public interface Backend {
 
     /** Returns the planner, which groups keys and selects their nodes. */
-    Planner planner();
+    RoutePlanner planner();
 
     /** Returns the redirect policy for dedicated connections. On shared connections, the backend follows redirects itself. */
     RedirectPolicy redirects();
@@ -33,16 +33,16 @@ public interface Backend {
     boolean supports(CommandSpec spec);
 
     /** Returns whether a command must wait until all earlier commands of its client have their replies. */
-    boolean requiresEmptyPipeline(Treatment treatment);
+    boolean requiresEmptyPipeline(RoutingMode treatment);
 
     /** Returns whether a failed read may be retried after later reads of the same client have run. */
     boolean mayReorderReads();
 
     /**
-     * Executes a command that needs no command code, such as one with a single key. Every attempt of every command is offered
-     * here first.
+     * Tries the fast path for a command that needs no special handling, such as a single-key command. Called first for
+     * every attempt of every command.
      *
-     * @return true if the backend has taken over the command, and the caller's reference to its request
+     * @return true if the backend has accepted the command and taken ownership of the caller's reference to the request
      */
     boolean tryExecute(Command command);
 
@@ -55,10 +55,10 @@ public interface Backend {
     /** Returns a function that reads the next page of a cursor at one node. */
     Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node);
 
-    /** Refuses a blocking or queued command that exceeds a limit of this backend, before it occupies a connection. */
+    /** Rejects a blocking or queued command that exceeds a limit of this backend, before it occupies a connection. */
     void checkLimits(Command command);
 
-    /** Sends a blocking command. {@code call} has its frame, and receives the result. */
+    /** Sends a blocking command. {@code call} supplies the frame and receives the result. */
     void sendBlocking(Command command, DedicatedConnection connection, Call call);
 
     /** Sends MULTI, the queued commands and EXEC to each node of a transaction. */
@@ -68,6 +68,6 @@ public interface Backend {
     @FunctionalInterface
     interface ReplyJoiner {
         /** Returns a reply that the caller owns, and leaves the given replies unchanged. */
-        ByteBuf join(CommandSpec spec, Plan plan, ByteBuf[] replies, ClientContext client);
+        ByteBuf join(CommandSpec spec, RoutePlan plan, ByteBuf[] replies, ClientContext client);
     }
 }

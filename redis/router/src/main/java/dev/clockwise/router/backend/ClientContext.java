@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A client as backends and commands see it. It outlives the backends that serve it. Used in the event loop of its session. */
+/**
+ * The per-client state that backends and command handlers share. It survives a change of backend. Confined to the
+ * session's event loop.
+ */
 public abstract class ClientContext {
 
     /** State that a backend keeps for a client. */
@@ -18,7 +21,7 @@ public abstract class ClientContext {
             return 0;
         }
 
-        /** Is called when fewer of the client's commands are unanswered. */
+        /** Called when the number of the client's unanswered commands decreases. */
         default void onProgress() {}
     }
 
@@ -31,7 +34,9 @@ public abstract class ClientContext {
         this.session = session;
     }
 
-    /** Queues another attempt of a command that was not executed, or only reads. The caller keeps its reference to the request. */
+    /**
+     * Queues a retry of a command that was not executed or is read-only. The caller keeps its reference to the request.
+     */
     public abstract void retry(Command command);
 
     /** Executes the client's held commands, unless they could overtake commands in flight. */
@@ -73,7 +78,7 @@ public abstract class ClientContext {
         }
     }
 
-    final long nextNumber(CommandKind kind) {
+    final long nextSequence(CommandKind kind) {
         lastCommand++;
         if (kind != CommandKind.READ) {
             lastWrite = lastCommand;
@@ -92,12 +97,12 @@ public abstract class ClientContext {
     }
 
     /** Encodes values in the client's protocol. */
-    public final ByteBuf writing(Consumer<RespWriter> values) {
+    public final ByteBuf encode(Consumer<RespWriter> values) {
         return session.protocol().write(values);
     }
 
     /** Returns the client's RESP version. */
-    public final int version() {
+    public final int respVersion() {
         return session.protocol().version();
     }
 }

@@ -5,7 +5,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
@@ -14,28 +14,32 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A classified request, from its first attempt until its reply. Used in its client's event loop. */
+/**
+ * A parsed client request and its execution state, from the first attempt until the reply. Confined to the client's
+ * event loop.
+ */
 public final class Command {
     private final ClientContext client;
     private final CommandSpec spec;
-    private final Treatment treatment;
+    private final RoutingMode treatment;
     private final PendingReply pending;
-    private final long number;
+    private final long sequence;
     private Request request;
-    private OptionalLong blockedAt = OptionalLong.empty();
-    private OptionalLong heldAt = OptionalLong.empty();
+    private OptionalLong blockedAtNanos = OptionalLong.empty();
+    private OptionalLong heldAtNanos = OptionalLong.empty();
     private @Nullable Failure firstFailure;
-    private Node failedAt = Node.NONE;
+    private Node failedNode = Node.NONE;
     private boolean scriptsResolved;
     private boolean failedOver;
 
-    public Command(ClientContext client, CommandSpec spec, Treatment treatment, Request request, PendingReply pending) {
+    public Command(
+            ClientContext client, CommandSpec spec, RoutingMode treatment, Request request, PendingReply pending) {
         this.client = client;
         this.spec = spec;
         this.treatment = treatment;
         this.request = request;
         this.pending = pending;
-        this.number = client.nextNumber(spec.kind());
+        this.sequence = client.nextSequence(spec.kind());
     }
 
     public ClientContext client() {
@@ -50,7 +54,7 @@ public final class Command {
         return spec;
     }
 
-    public Treatment treatment() {
+    public RoutingMode treatment() {
         return treatment;
     }
 
@@ -59,8 +63,8 @@ public final class Command {
     }
 
     /** Returns the sequence number among its client's commands. */
-    public long number() {
-        return number;
+    public long sequence() {
+        return sequence;
     }
 
     /** Returns the request. Its frame is valid while the command is dispatched, relayed or held. */
@@ -68,14 +72,14 @@ public final class Command {
         return request;
     }
 
-    /** Answers the command without a node. */
-    public void answer(Consumer<RespWriter> values) {
-        pending.complete(client.writing(values));
+    /** Replies locally, without contacting a node. */
+    public void reply(Consumer<RespWriter> values) {
+        pending.complete(client.encode(values));
     }
 
-    /** Answers the command with a simple string. */
-    public void answer(String word) {
-        answer(out -> out.simple(word));
+    /** Replies locally with a simple string. */
+    public void reply(String text) {
+        reply(out -> out.simple(text));
     }
 
     /** Queues another attempt with these arguments, after the original request was released. */
@@ -86,16 +90,17 @@ public final class Command {
     }
 
     /**
-     * Queues the only retry that a command gets after a failure, and returns whether it did.
+     * Queues a retry after a failure, unless the command has already been retried.
      *
      * @param avoid the node that the retry should not use, or {@link Node#NONE}
+     * @return whether a retry was queued
      */
     public boolean retryOnce(Failure failure, Node avoid) {
         if (firstFailure != null || !request.hasArguments() || session().loop().isClosed()) {
             return false;
         }
         firstFailure = failure;
-        failedAt = avoid;
+        failedNode = avoid;
         client.retry(this);
         return true;
     }
@@ -106,29 +111,29 @@ public final class Command {
     }
 
     /** Returns the node that a retry should not use, or {@link Node#NONE}. */
-    public Node failedAt() {
-        return failedAt;
+    public Node failedNode() {
+        return failedNode;
     }
 
     /** Returns the time of a blocking command's first attempt, in nanoseconds. */
-    public OptionalLong blockedAt() {
-        return blockedAt;
+    public OptionalLong blockedAtNanos() {
+        return blockedAtNanos;
     }
 
-    public void blockedAt(long nanoTime) {
-        blockedAt = OptionalLong.of(nanoTime);
+    public void blockedAtNanos(long nanoTime) {
+        blockedAtNanos = OptionalLong.of(nanoTime);
     }
 
     /** Returns the time at which a move began to hold the command, in nanoseconds. */
-    public OptionalLong heldAt() {
-        return heldAt;
+    public OptionalLong heldAtNanos() {
+        return heldAtNanos;
     }
 
-    public void heldAt(OptionalLong nanoTime) {
-        heldAt = nanoTime;
+    public void heldAtNanos(OptionalLong nanoTime) {
+        heldAtNanos = nanoTime;
     }
 
-    /** Returns whether the nodes were already asked for the scripts that the command names. */
+    /** Returns whether the scripts that the command refers to have already been looked up on the nodes. */
     public boolean scriptsResolved() {
         return scriptsResolved;
     }
@@ -137,7 +142,7 @@ public final class Command {
         scriptsResolved = true;
     }
 
-    /** Returns whether the command was resent to the successor of its node, where a scan cursor is invalid. */
+    /** Returns whether the command was resent to another server after a failover, which invalidates scan cursors. */
     public boolean failedOver() {
         return failedOver;
     }

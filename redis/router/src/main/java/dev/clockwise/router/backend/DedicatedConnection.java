@@ -4,17 +4,17 @@ import dev.clockwise.Node;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandKind;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -50,8 +50,8 @@ public final class DedicatedConnection {
     /** Opens a connection for subscriptions. */
     public static DedicatedConnection forSubscriptions(
             FleetLoop loop, Node node, boolean singleClient, PushListener listener) {
-        NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP3);
-        connection.listen(listener);
+        NodeConnection connection = loop.openExclusive(node, RedisProtocol.RESP3);
+        connection.setPushListener(listener);
         return new DedicatedConnection(loop, singleClient ? connection.forClient() : connection);
     }
 
@@ -77,7 +77,10 @@ public final class DedicatedConnection {
         return connection.connectNow();
     }
 
-    /** Puts the current topology version into the connection's name. A mover waits for that. */
+    /**
+     * Updates the connection's client name with the current topology version. The mover waits for this during
+     * resharding.
+     */
     public void rename() {
         connection.rename();
     }
@@ -87,7 +90,7 @@ public final class DedicatedConnection {
         if (!CONTROL_COMMANDS.matcher(command).matches()) {
             throw new IllegalArgumentException(command + " must be sent through the backend");
         }
-        return NodeClient.over(connection).ask(command, List.of(Words.command(arguments)));
+        return NodeClient.over(connection).execute(command, List.of(RespConversions.command(arguments)));
     }
 
     /** Sends a client's WATCH. The client receives the result, unless an interceptor returns true. */
@@ -97,19 +100,19 @@ public final class DedicatedConnection {
         }
         Call call = new RelayedCall(watch.pending(), watch.request().frame().retainedDuplicate(), false) {
             @Override
-            protected void answered(ByteBuf reply) {
+            protected void onReply(ByteBuf reply) {
                 if (interceptReply.test(reply)) {
                     reply.release();
                 } else {
-                    super.answered(reply);
+                    super.onReply(reply);
                 }
             }
 
             @Override
-            protected void failed(Failure failure) {
+            protected void onFailure(Failure failure) {
                 abort(); // EXEC must not run without the watch
                 if (!interceptFailure.test(failure)) {
-                    super.failed(failure);
+                    super.onFailure(failure);
                 }
             }
         };
@@ -117,16 +120,16 @@ public final class DedicatedConnection {
     }
 
     /** Ends the watch, releases the connection, and then runs an action. */
-    public void unwatch(Runnable then) {
-        connection.send(new OwnCall(
-                OwnCall.encode("UNWATCH"),
+    public void unwatch(Runnable callback) {
+        connection.send(new InternalCall(
+                InternalCall.encode("UNWATCH"),
                 reply -> {
                     releaseAfter(reply);
-                    then.run();
+                    callback.run();
                 },
                 failure -> {
                     abort();
-                    then.run();
+                    callback.run();
                 }));
         rename();
     }
@@ -134,30 +137,32 @@ public final class DedicatedConnection {
     /** Changes the RESP version. The connection does not return to the pool afterwards. */
     public void switchProtocol(int version) {
         reusable = false;
-        connection.send(
-                new OwnCall(OwnCall.encode("HELLO", Integer.toString(version)), reply -> {}, failure -> abort()));
+        connection.send(new InternalCall(
+                InternalCall.encode("HELLO", Integer.toString(version)), reply -> {}, failure -> abort()));
     }
 
     /** Sends CLIENT UNBLOCK for connections to one node, and aborts those that cannot be unblocked. */
     public static CompletableFuture<Void> unblock(FleetLoop loop, List<DedicatedConnection> blocked) {
         Node node = blocked.get(0).node();
-        boolean nodeHasLeft = loop.shared(node).isEmpty();
-        NodeConnection control = nodeHasLeft ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
-        blocked.forEach(each -> each.unblockThrough(control));
+        boolean nodeHasLeft = loop.sharedConnections(node).isEmpty();
+        NodeConnection control =
+                nodeHasLeft ? loop.openExclusive(node, RedisProtocol.CONTROL) : loop.connectionTo(node);
+        blocked.forEach(dedicated -> dedicated.unblockThrough(control));
         if (nodeHasLeft) {
             control.close();
         }
-        return Stages.all(blocked.stream().map(each -> each.unblocking).toList());
+        return Futures.allOf(
+                blocked.stream().map(dedicated -> dedicated.unblocking).toList());
     }
 
     private void unblockThrough(NodeConnection control) {
         ConnectionId id = connection.id();
         if (id != null) {
             unblocking = NodeClient.over(control)
-                    .ask("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
-                    .whenComplete((done, problem) -> {
-                        if (problem != null
-                                && !NodeClient.Failed.of(problem).error().startsWith("BUSY ")) {
+                    .execute("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+                    .whenComplete((done, error) -> {
+                        if (error != null
+                                && !NodeClient.CommandFailure.of(error).error().startsWith("BUSY ")) {
                             abort(); // an error is better than waiting forever
                         }
                     });
@@ -168,13 +173,13 @@ public final class DedicatedConnection {
 
     /** Returns the connection to the pool as soon as no CLIENT UNBLOCK can reach its next user. */
     public CompletableFuture<?> release() {
-        return unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
+        return unblocking.whenComplete((done, error) -> loop.pool().release(connection));
     }
 
     /** Returns the connection to the pool, or closes it if the last reply leaves its state unknown. */
     public void releaseAfter(ByteBuf lastReply) {
         if (reusable && !RedisProtocol.isError(lastReply)) {
-            loop.pool().giveBack(connection);
+            loop.pool().release(connection);
         } else {
             close();
         }
@@ -185,7 +190,7 @@ public final class DedicatedConnection {
         connection.close();
     }
 
-    /** Closes the connection at once, and fails its calls. */
+    /** Closes the connection immediately and fails its pending calls. */
     public void abort() {
         connection.abort();
     }

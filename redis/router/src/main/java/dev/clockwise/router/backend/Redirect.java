@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error by which a Redis Cluster reports that it has not carried a command out, and that another attempt may succeed.
+ * A Redis Cluster error which means that a command was not executed and may succeed if it is retried.
  *
- * @param error the whole error
+ * @param error the complete error text
  */
 public record Redirect(Kind kind, String error) {
 
-    private static final int LONGEST = 400;
+    private static final int MAX_ERROR_BYTES = 400;
 
     private static final Pattern UNAVAILABLE = Pattern.compile(
             "CLUSTERDOWN (The cluster is down( and only accepts read commands)?|Hash slot not served)"
@@ -25,57 +25,60 @@ public record Redirect(Kind kind, String error) {
             Pattern.compile("(READONLY (You can't write against|Can not run script)|NOREPLICAS Not enough good replicas"
                     + "|ERR (Script attempted to|Can not) execute a write command .*cluster is down and readonly).*");
 
-    /** What the next attempt should do. */
+    /** Where and when to retry. */
     public enum Kind {
-        /** It goes to the slot's new owner. */
+        /** Retry on the slot's new owner. */
         MOVED,
-        /** It goes to the node that imports the slot, behind {@code ASKING}. */
+        /** Retry on the node that is importing the slot, preceded by {@code ASKING}. */
         ASK,
-        /** It goes to the owner, after a moment. */
-        AGAIN,
-        /** It goes to the owner, after a failover. */
+        /** Retry on the owner after a short delay. */
+        TRY_AGAIN,
+        /** Retry on the owner after a failover. */
         DOWN
     }
 
-    /** The redirect in a reply; null if it is anything else. */
-    public static @Nullable Redirect in(ByteBuf reply) {
-        return RedisProtocol.isError(reply) && reply.readableBytes() < LONGEST
-                ? in(reply.toString(StandardCharsets.UTF_8).substring(1).strip())
+    /** Parses a reply, and returns null if it is not a redirect. */
+    public static @Nullable Redirect parse(ByteBuf reply) {
+        return RedisProtocol.isError(reply) && reply.readableBytes() < MAX_ERROR_BYTES
+                ? parse(reply.toString(StandardCharsets.UTF_8).substring(1).strip())
                 : null;
     }
 
-    /** The redirect in an error; null if it is another error. A script's error may quote one, but then it has run. */
-    public static @Nullable Redirect in(String error) {
+    /**
+     * Parses an error, and returns null if it is not a redirect. A script error that merely quotes a redirect does not
+     * count, because the script has already run.
+     */
+    public static @Nullable Redirect parse(String error) {
         Kind kind;
         if (error.matches("(MOVED|ASK) [0-9]+ \\S+")) {
             kind = error.startsWith("ASK") ? Kind.ASK : Kind.MOVED;
         } else if (error.equals("TRYAGAIN Multiple keys request during rehashing of slot")
                 || error.equals("UNBLOCKED the stream key no longer exists")
                 || error.startsWith("UNBLOCKED force unblock from blocking operation")) {
-            kind = Kind.AGAIN;
+            kind = Kind.TRY_AGAIN;
         } else if (UNAVAILABLE.matcher(error).matches()
                 || WRITE_REFUSED.matcher(error).matches()) {
             kind = Kind.DOWN;
         } else if (error.startsWith("EXECABORT Transaction discarded because of: ")) {
-            return in(error.substring(error.indexOf(':') + 2));
+            return parse(error.substring(error.indexOf(':') + 2));
         } else {
             return null;
         }
         return new Redirect(kind, error);
     }
 
-    /** The redirect for a call that has failed; null if it must not be sent again. */
-    public static @Nullable Redirect after(Failure failure, boolean onlyReads) {
-        boolean again = switch (failure.kind()) {
+    /** Converts a failed call to a redirect, or returns null if the call is not safe to retry. */
+    public static @Nullable Redirect fromFailure(Failure failure, boolean readOnly) {
+        boolean retryable = switch (failure.kind()) {
             case DOWN, UNREACHED -> true;
-            case UNKNOWN -> onlyReads;
+            case UNKNOWN -> readOnly;
             case BUSY, OVERLOADED, STALE -> false;
         };
-        return again ? new Redirect(Kind.DOWN, failure.error()) : null;
+        return retryable ? new Redirect(Kind.DOWN, failure.error()) : null;
     }
 
-    /** Whether the node knows no owner of the slot. So it answers after it has left the cluster. */
-    public boolean isUnserved() {
+    /** Returns whether the node has no owner for the slot. A node that has left the cluster replies this way. */
+    public boolean isSlotUnserved() {
         return error.equals("CLUSTERDOWN Hash slot not served");
     }
 
@@ -84,21 +87,21 @@ public record Redirect(Kind kind, String error) {
         return WRITE_REFUSED.matcher(error).matches();
     }
 
-    /** Whether it names the node for the next attempt. */
-    public boolean namesNode() {
+    /** Returns whether the error specifies the node to retry on. */
+    public boolean hasTarget() {
         return kind == Kind.MOVED || kind == Kind.ASK;
     }
 
-    /** The {@code HOST:PORT} of that node. */
+    /** Returns the {@code HOST:PORT} of the node to retry on. */
     public String address() {
         return error.substring(error.lastIndexOf(' ') + 1);
     }
 
-    /** What a client gets if no more attempts are made. It never sees a redirect itself. */
-    public String forClient() {
+    /** Returns the error for the client once retries are exhausted. Clients never receive MOVED or ASK. */
+    public String clientError() {
         return kind == Kind.DOWN
                 ? error
-                : "TRYAGAIN the cluster is moving this slot (" + Failure.shown(error)
-                        + "): nothing was done; send it again, and run clockwise check if this lasts";
+                : "TRYAGAIN the cluster is moving this slot (" + Failure.sanitize(error)
+                        + "): the command was not executed; retry, and run clockwise check if the error persists";
     }
 }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what follows a redirect of a blocking command, transaction or subscription. The defaults describe nodes that never
- * redirect. An instance belongs to one event loop, and outlives routing tables.
+ * Handles Redis Cluster redirects for blocking commands, transactions and subscriptions. The default methods implement
+ * standalone nodes, which never redirect. An instance is confined to one event loop and survives routing table changes.
  */
 public interface RedirectPolicy {
     RedirectPolicy NONE = new RedirectPolicy() {};
@@ -28,8 +28,8 @@ public interface RedirectPolicy {
         return null;
     }
 
-    /** Returns the redirect that stands for a failed call; null if the client must receive the failure. */
-    default @Nullable Redirect after(Failure failure, boolean readOnly) {
+    /** Converts a failed call to a redirect; returns null if the client must receive the failure. */
+    default @Nullable Redirect fromFailure(Failure failure, boolean readOnly) {
         return null;
     }
 
@@ -39,10 +39,10 @@ public interface RedirectPolicy {
     }
 
     /**
-     * Schedules the next attempt of a command that is its client's only one in flight.
+     * Schedules a retry. The client must have no other command in flight.
      *
-     * @param blockedNanos how long the last attempt has waited for an element
-     * @return false if the command must fail
+     * @param blockedNanos how long the last attempt was blocked on the server
+     * @return false if the command must fail instead
      */
     default boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
         return false;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a transaction sends to one node.
+ * The part of a transaction that is sent to one node.
  *
- * @param queueCall creates the call for the frame of MULTI or of a queued command
- * @param execCall has the frame of EXEC, and receives the result
+ * @param queueCall creates the call for MULTI or for a queued command
+ * @param execCall sends EXEC and receives the result
  */
 public record TransactionPart(
         DedicatedConnection connection,

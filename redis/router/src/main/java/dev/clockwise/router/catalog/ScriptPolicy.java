@@ -6,26 +6,31 @@ import dev.clockwise.router.node.NodeConnection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What a backend adds to the loading of scripts and functions. The defaults describe standalone servers. Thread-safe. */
+/**
+ * Backend-specific rules for loading scripts and functions. The default methods implement standalone servers.
+ * Thread-safe.
+ */
 public interface ScriptPolicy {
     ScriptPolicy DEFAULT = new ScriptPolicy() {};
 
-    /** Returns whether all nodes need the scripts again before this backend takes over from a table. */
-    default boolean needsFullLoad(RoutingTable before) {
+    /**
+     * Returns whether all nodes must reload the scripts before this backend replaces the backend of the previous table.
+     */
+    default boolean needsFullLoad(RoutingTable previous) {
         return false;
     }
 
-    /** Returns the nodes that need the scripts again after a table change, although they are not new. */
-    default Set<Node> staleNodes(RoutingTable before, RoutingTable now) {
+    /** Returns the existing nodes that must reload the scripts after a routing table change. */
+    default Set<Node> staleNodes(RoutingTable previous, RoutingTable current) {
         return Set.of();
     }
 
-    /** Returns whether a node has received the function libraries without the router. */
-    default boolean inheritsFunctions(RoutingTable before, RoutingTable now, Node node) {
+    /** Returns whether a node already has the function libraries through Redis replication. */
+    default boolean inheritsFunctions(RoutingTable previous, RoutingTable current, Node node) {
         return false;
     }
 
-    /** Loads the form of a script that the backend runs in place of the original, if it has one. */
+    /** Loads the rewritten form of a script, if this backend rewrites scripts. */
     default CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
         return CompletableFuture.completedFuture(null);
     }

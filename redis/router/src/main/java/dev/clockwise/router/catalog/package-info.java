@@ -1,4 +1,6 @@
-/** The commands, scripts and functions that the nodes know. Background tasks keep them current as nodes join and restart. */
+/**
+ * Tracks the commands, scripts and functions available on the nodes, and keeps them current as nodes join and restart.
+ */
 @NullMarked
 package dev.clockwise.router.catalog;
 

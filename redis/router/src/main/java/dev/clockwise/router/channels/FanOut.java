@@ -2,8 +2,8 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.Memory;
-import dev.clockwise.router.node.Outgoing;
+import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.node.OutputBuffer;
 import dev.clockwise.router.node.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -12,38 +12,44 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Gives a message to its listeners. They share one copy, which counts once until the last has taken it. Used in one event loop. */
+/**
+ * Delivers a Pub/Sub message to its subscribers. They share one buffer, which counts once toward the memory limit until
+ * it has been written to the last subscriber. Confined to one event loop.
+ */
 final class FanOut {
-    private final Memory.Account account;
+    private final MemoryBudget.Account account;
 
-    /** The clients that have not taken all shared copies. */
-    private final Set<ClientSession> behind = new LinkedHashSet<>();
+    /** Clients that still have shared messages in their output buffers. */
+    private final Set<ClientSession> laggingClients = new LinkedHashSet<>();
 
     private long heldBytes;
 
     FanOut(FleetLoop loop) {
-        this.account = loop.memory().open(loop.loop(), this::closeSlowest);
+        this.account = loop.memory().open(loop.eventLoop(), this::closeSlowest);
     }
 
-    /** Copies the message once for each version of RESP. So a slow listener keeps nothing else that came with it. */
-    void deliver(Subscriptions[] listeners, ByteBuf message) {
-        boolean shared = listeners.length > 1 && message.readableBytes() > Outgoing.SMALL;
-        Copy[] copies = new Copy[2];
+    /**
+     * Delivers a message. It is copied once per RESP version, so that a slow subscriber does not retain the whole read
+     * buffer.
+     */
+    void deliver(Subscriptions[] subscribers, ByteBuf message) {
+        boolean shared = subscribers.length > 1 && message.readableBytes() > OutputBuffer.MAX_COPY_BYTES;
+        SharedMessage[] copies = new SharedMessage[2];
         try {
-            for (Subscriptions listener : listeners) {
-                boolean three = listener.protocol() == RedisProtocol.RESP3;
-                int index = three ? 1 : 0;
+            for (Subscriptions subscriber : subscribers) {
+                boolean resp3 = subscriber.protocol() == RedisProtocol.RESP3;
+                int index = resp3 ? 1 : 0;
                 if (copies[index] == null) {
-                    copies[index] = new Copy(message.copy().setByte(0, three ? '>' : '*'));
+                    copies[index] = new SharedMessage(message.copy().setByte(0, resp3 ? '>' : '*'));
                 }
-                if (shared && listener.session().sink().sharesBytes()) {
-                    copies[index].lendTo(listener);
+                if (shared && subscriber.session().sink().isZeroCopy()) {
+                    copies[index].deliverTo(subscriber);
                 } else {
-                    listener.deliver(copies[index].bytes.retainedDuplicate());
+                    subscriber.deliver(copies[index].bytes.retainedDuplicate());
                 }
             }
         } finally {
-            for (Copy copy : copies) {
+            for (SharedMessage copy : copies) {
                 if (copy != null) {
                     copy.bytes.release();
                 }
@@ -51,47 +57,47 @@ final class FanOut {
         }
     }
 
-    /** Frees half of what is held. */
+    /** Disconnects the slowest subscribers until half of the shared memory is freed. */
     private void closeSlowest() {
-        long aim = heldBytes / 2;
-        List<ClientSession> clients = new ArrayList<>(behind);
+        long targetBytes = heldBytes / 2;
+        List<ClientSession> clients = new ArrayList<>(laggingClients);
         clients.sort(Comparator.comparingLong(
                         (ClientSession client) -> client.memory().sharedBytes())
                 .reversed());
-        for (int i = 0; i < clients.size() && heldBytes > aim; i++) {
+        for (int i = 0; i < clients.size() && heldBytes > targetBytes; i++) {
             clients.get(i).evict();
         }
     }
 
-    private void hold(long more) {
-        heldBytes += more;
-        account.hold(heldBytes);
+    private void adjustHeldBytes(long delta) {
+        heldBytes += delta;
+        account.setUsage(heldBytes);
     }
 
-    private final class Copy {
+    private final class SharedMessage {
         private final ByteBuf bytes;
         private int readers;
 
-        Copy(ByteBuf bytes) {
+        SharedMessage(ByteBuf bytes) {
             this.bytes = bytes;
         }
 
-        void lendTo(Subscriptions listener) {
+        void deliverTo(Subscriptions subscriber) {
             int size = bytes.readableBytes();
-            ClientSession client = listener.session();
+            ClientSession client = subscriber.session();
             if (readers++ == 0) {
-                hold(size);
+                adjustHeldBytes(size);
             }
-            behind.add(client);
-            client.memory().share(size);
-            listener.deliver(bytes.retainedDuplicate());
-            client.sink().whenTaken(() -> {
-                client.memory().share(-size);
+            laggingClients.add(client);
+            client.memory().addSharedBytes(size);
+            subscriber.deliver(bytes.retainedDuplicate());
+            client.sink().whenWritten(() -> {
+                client.memory().addSharedBytes(-size);
                 if (client.memory().sharedBytes() == 0) {
-                    behind.remove(client);
+                    laggingClients.remove(client);
                 }
                 if (--readers == 0) {
-                    hold(-size);
+                    adjustHeldBytes(-size);
                 }
             });
         }

@@ -5,7 +5,7 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -15,129 +15,135 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes one server's keyspace notifications on only if that server owns the key. So subscribers see nothing of a mover's
- * writes and deletes. Used in one event loop.
+ * Forwards a server's keyspace notifications only for keys that the server owns, so that subscribers do not see the
+ * writes and deletes of resharding. Confined to one event loop.
  *
- * <p>A router learns of a switch earlier or later than the notifications around it arrive. So the mover's announcement in
- * the message stream decides. Notifications before it are judged by the old table. Those behind it wait for the new table.
+ * <p>A new routing table can reach the router before or after the notifications around the cutover. The mover therefore
+ * publishes a cutover announcement in the same message stream. Notifications before the announcement are filtered with
+ * the old table, and those after it are deferred until the new table arrives.
  */
 final class NotificationFilter {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationFilter.class);
 
-    private static final int MOST_WAITING_BYTES = 1 << 20;
+    private static final int MAX_WAITING_BYTES = 1 << 20;
     private static final long NONE = -1;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Waiting(byte[] key, Message message, ByteBuf bytes) {}
+    private record DeferredNotification(byte[] key, PushMessage message, ByteBuf bytes) {}
 
     private final SubscriptionHub hub;
     private final FleetLoop loop;
-    private final SubscriberConnection feed;
+    private final SubscriberConnection connection;
     private final Node node;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<DeferredNotification> waiting = new ArrayDeque<>();
     private long waitingBytes;
 
-    /** The table under which the next notification was caused. */
+    /** The routing table that was in effect when the next notification was generated. */
     private RoutingTable table;
 
-    /** The version of the hold whose switch was announced, until a later table arrives. */
-    private long announced = NONE;
+    /** The topology version in the last cutover announcement, until a newer table arrives. */
+    private long announcedVersion = NONE;
 
-    /** The version of the hold in which this filter started. It may have missed that announcement. */
-    private final long startedIn;
+    /**
+     * The topology version if this filter was created during a hold, in which case it may have missed the announcement.
+     */
+    private final long initialHoldVersion;
 
-    NotificationFilter(SubscriptionHub hub, FleetLoop loop, SubscriberConnection feed, Node node, RoutingTable table) {
+    NotificationFilter(
+            SubscriptionHub hub, FleetLoop loop, SubscriberConnection connection, Node node, RoutingTable table) {
         this.hub = hub;
         this.loop = loop;
-        this.feed = feed;
+        this.connection = connection;
         this.node = node;
         this.table = table;
-        this.startedIn = table.isSwitching() ? table.version() : NONE;
+        this.initialHoldVersion = table.isSwitching() ? table.version() : NONE;
     }
 
-    /** Handles a notification or an announcement, and returns false for any other message. The bytes stay the caller's. */
-    boolean handles(Message message, ByteBuf bytes) {
+    /**
+     * Handles a notification or an announcement, and returns false for any other message. The caller retains ownership
+     * of the buffer.
+     */
+    boolean tryHandle(PushMessage message, ByteBuf bytes) {
         if (!message.isPublished()) {
             return false;
         }
         String channel = message.channel(bytes);
-        if (channel.equals(Notifications.SWITCH_CHANNEL)) {
+        if (channel.equals(Notifications.CUTOVER_CHANNEL)) {
             String version = new String(message.payload(bytes), StandardCharsets.ISO_8859_1);
             onAnnouncement(version.matches("[0-9]{1,19}") ? Long.parseUnsignedLong(version) : NONE);
             return true;
         }
         byte[] key = Notifications.keyOf(channel, () -> message.payload(bytes));
-        if (key != null && !ReservedKeys.has(key)) {
+        if (key != null && !ReservedKeys.contains(key)) {
             onNotification(key, message, bytes);
         }
         return key != null;
     }
 
-    private void onAnnouncement(long hold) {
-        RoutingTable now = loop.table();
-        if (hold < table.version()) {
+    private void onAnnouncement(long holdVersion) {
+        RoutingTable current = loop.table();
+        if (holdVersion < table.version()) {
             return;
         }
-        if (hold < now.version()) {
-            table = now;
-        } else if (now.isMoving()) {
-            announced = hold;
+        if (holdVersion < current.version()) {
+            table = current;
+        } else if (current.isMoving()) {
+            announcedVersion = holdVersion;
         }
     }
 
-    private void onNotification(byte[] key, Message message, ByteBuf bytes) {
-        RoutingTable now = loop.table();
-        if (announced != NONE && table.moves(key)) {
-            enqueue(new Waiting(key, message, bytes.copy()));
-        } else if (table.version() != startedIn || !table.moves(key)) {
-            deliverIfOwned(key, message, bytes, now);
+    private void onNotification(byte[] key, PushMessage message, ByteBuf bytes) {
+        RoutingTable current = loop.table();
+        if (announcedVersion != NONE && table.moves(key)) {
+            enqueue(new DeferredNotification(key, message, bytes.copy()));
+        } else if (table.version() != initialHoldVersion || !table.moves(key)) {
+            deliverIfOwned(key, message, bytes, current);
         }
     }
 
-    private void enqueue(Waiting notification) {
+    private void enqueue(DeferredNotification notification) {
         waiting.add(notification);
         waitingBytes += notification.bytes().readableBytes();
-        if (waitingBytes > MOST_WAITING_BYTES) {
+        if (waitingBytes > MAX_WAITING_BYTES) {
             LOG.warn(
-                    "keyspace notifications of node {} wait for the end of a move, and exceed {} bytes: check that this"
-                            + " router reaches the store",
+                    "keyspace notifications from node {} that are waiting for a move to finish exceed {}"
+                            + " bytes: check that this router can reach the topology store",
                     node.quotedId(),
-                    MOST_WAITING_BYTES);
-            feed.abort();
+                    MAX_WAITING_BYTES);
+            connection.abort();
         }
     }
 
-    /** While an owner is out, another node serves its keys. */
-    private void deliverIfOwned(byte[] key, Message message, ByteBuf bytes, RoutingTable now) {
-        Node owner = Planner.ownerOf(table, key);
-        if (hub.feedOf(owner) == feed || (now.isOut(owner) && !table.moves(key))) {
+    /** Delivers a notification if this server owns the key, or is substituting for an ejected owner. */
+    private void deliverIfOwned(byte[] key, PushMessage message, ByteBuf bytes, RoutingTable current) {
+        Node owner = RoutePlanner.ownerOf(table, key);
+        if (hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {
             hub.deliver(message, bytes);
         }
     }
 
-    /** The loop has a new table. */
-    void changed(RoutingTable now) {
-        if (announced != NONE) {
-            table = now;
-            if (now.version() > announced || !now.isMoving()) {
-                announced = NONE;
+    void onTableChanged(RoutingTable current) {
+        if (announcedVersion != NONE) {
+            table = current;
+            if (current.version() > announcedVersion || !current.isMoving()) {
+                announcedVersion = NONE;
                 deliverWaiting();
             }
-        } else if (table.isMoving() && !table.topology().equals(now.topology())) {
-            // The announcement arrives before this PONG, unless the mover may not publish.
+        } else if (table.isMoving() && !table.topology().equals(current.topology())) {
+            // The announcement arrives before this PONG, unless the mover lacks permission to publish it.
             RoutingTable old = table;
-            CompletableFuture<?> unused = feed.ping().whenComplete((pong, problem) -> {
+            CompletableFuture<?> unused = connection.ping().whenComplete((pong, error) -> {
                 RoutingTable latest = loop.table();
                 table = table.version() == old.version() ? latest : table;
             });
         } else {
-            table = now;
+            table = current;
         }
     }
 
     private void deliverWaiting() {
         waitingBytes = 0;
-        for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+        for (DeferredNotification next = waiting.poll(); next != null; next = waiting.poll()) {
             try {
                 deliverIfOwned(next.key(), next.message(), next.bytes(), table);
             } finally {
@@ -146,9 +152,9 @@ final class NotificationFilter {
         }
     }
 
-    /** The connection has ended. */
+    /** Releases deferred notifications after the connection has closed. */
     void close() {
-        waiting.forEach(each -> each.bytes().release());
+        waiting.forEach(deferred -> deferred.bytes().release());
         waiting.clear();
     }
 }

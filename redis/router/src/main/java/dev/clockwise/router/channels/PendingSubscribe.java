@@ -1,8 +1,8 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.Stages;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,73 +10,74 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client's request to listen, until all nodes that are concerned have agreed: then all of it holds, and the client has
- * its confirmations before the first message. If one does not agree, nothing of it holds. Used in one event loop.
+ * A subscribe command that is waiting for the nodes to confirm. The command is all-or-nothing: if one node rejects it,
+ * no subscription is added. The client receives its confirmations before the first message. Confined to one event loop.
  */
 final class PendingSubscribe {
 
     private final Subscriptions subscriptions;
     private final PendingReply pending;
 
-    /** What the request names, in its order. */
+    /** The requested topics, in request order. */
     private final List<Topic> topics = new ArrayList<>();
 
-    private final Set<Topic> held = new LinkedHashSet<>();
+    private final Set<Topic> retained = new LinkedHashSet<>();
 
-    private boolean over;
+    private boolean finished;
 
     PendingSubscribe(Subscriptions subscriptions, PendingReply pending) {
         this.subscriptions = subscriptions;
         this.pending = pending;
     }
 
-    /** Asks the nodes for what nobody here listens to yet. */
+    /** Subscribes on the nodes to any topic that the hub is not subscribed to yet. */
     void start(SubscriptionHub hub, RoutingTable table, Topic.Kind kind, List<String> names) {
         for (String name : names) {
             Topic topic = hub.topic(kind, name);
             topics.add(topic);
-            if (held.add(topic)) {
-                topic.hold(this);
-                hub.place(table, topic);
+            if (retained.add(topic)) {
+                topic.addPending(this);
+                hub.subscribeOnOwners(table, topic);
             }
-            if (over) {
+            if (finished) {
                 return;
             }
         }
         CompletableFuture<?> unused =
-                Stages.all(held.stream().map(Topic::whenReady).toList()).thenRun(this::confirm);
+                Futures.allOf(retained.stream().map(Topic::whenReady).toList()).thenRun(this::confirm);
     }
 
     private void confirm() {
-        if (over) {
+        if (finished) {
             return;
         }
-        over = true;
+        finished = true;
         if (!subscriptions.isClosed()) {
 
             pending.complete(subscriptions.protocol().write(out -> {
                 for (Topic topic : topics) {
                     subscriptions.add(topic);
-                    subscriptions.confirm(out, topic.kind(), topic.kind().subscribe(), topic.name());
+                    subscriptions.writeConfirmation(
+                            out, topic.kind(), topic.kind().subscribe(), topic.name());
                 }
             }));
         }
-        held.forEach(topic -> topic.letGo(this));
+        retained.forEach(topic -> topic.removePending(this));
     }
 
     /**
-     * It cannot be. Where a node is gone the client is closed as well: one that subscribes again by itself may take no
-     * notice of an error, and would wait for ever; after a connection was closed it begins anew.
+     * Fails the command. If the node connection was lost, also disconnects the client: a client that resubscribes
+     * automatically may ignore an error and wait forever, whereas a disconnect makes it retry.
      */
-    void failed(String error, boolean lost) {
-        if (over) {
+    void fail(String error, boolean nodeLost) {
+        if (finished) {
             return;
         }
-        over = true;
-        held.forEach(topic -> topic.letGo(this));
+        finished = true;
+        retained.forEach(topic -> topic.removePending(this));
         pending.error(error);
-        if (lost && !subscriptions.isClosed()) {
-            subscriptions.cut();
+        if (nodeLost && !subscriptions.isClosed()) {
+            subscriptions.disconnect();
         }
     }
 }

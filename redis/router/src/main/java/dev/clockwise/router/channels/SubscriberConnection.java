@@ -21,106 +21,108 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one connection of an event loop to a node on which messages come for all its clients that listen. It is asked now
- * and then whether it is still there, for a node that is silent may have nothing to say or be gone; and it ends when it
- * breaks, for nobody knows then what was missed. Used in that loop.
+ * A Pub/Sub connection to one node, shared by the subscribers of one {@link SubscriptionHub}. It sends a periodic PING
+ * to distinguish a quiet node from a dead one. It never reconnects, because messages may have been missed. Confined to
+ * one event loop.
  */
 final class SubscriberConnection implements PushListener {
 
-    private static final long CHECK_SECONDS = 5;
+    private static final long PING_INTERVAL_SECONDS = 5;
 
     private final SubscriptionHub hub;
     private final FleetLoop loop;
     private final DedicatedConnection connection;
     private final Set<Topic> topics = new LinkedHashSet<>();
 
-    /** For each shard channel, how many SUNSUBSCRIBE have no reply yet. */
-    private final Map<String, Integer> leaving = new HashMap<>();
+    /** The number of unanswered SUNSUBSCRIBE commands per shard channel. */
+    private final Map<String, Integer> pendingUnsubscribes = new HashMap<>();
 
     /** Null until a topic can carry keyspace notifications. */
     private @Nullable NotificationFilter notifications;
 
-    private boolean over;
+    private boolean closed;
 
     SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
         this.hub = hub;
         this.loop = loop;
-        this.connection = DedicatedConnection.forSubscriptions(loop, node, hub.isOfOneClient(), this);
-        checkLater();
+        this.connection = DedicatedConnection.forSubscriptions(loop, node, hub.isDedicated(), this);
+        scheduleCheck();
     }
 
-    /** Asks the node for the messages of a topic. The topic hears the answer. */
-    CompletableFuture<?> join(Topic topic, Topic.Place place) {
+    /** Subscribes to a topic on the node, and reports the result to the topic. */
+    CompletableFuture<?> subscribe(Topic topic, Topic.NodeSubscription subscription) {
         topics.add(topic);
         if (notifications == null
-                && topic.isAtEveryNode()
+                && topic.spansAllNodes()
                 && !hub.backend().planner().broadcastsMessages()) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
-            // If this is refused, the filter does without announcements.
-            CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.SWITCH_CHANNEL);
+            // If the node rejects this, the filter works without cutover announcements.
+            CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.CUTOVER_CHANNEL);
         }
-        return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
-            if (problem == null) {
-                topic.confirmed(place);
+        return send(topic.kind().subscribe(), topic).whenComplete((reply, error) -> {
+            if (error == null) {
+                topic.onConfirmed(subscription);
             } else {
-                NodeClient.Failed failed = NodeClient.Failed.of(problem);
+                NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
                 Redirect redirect = hub.backend().redirects().parse(failed.error());
-                if (redirect != null && topic.redirected(this, place, redirect)) {
-                    hub.placeAgain(topic, node());
+                if (redirect != null && topic.onRedirect(this, subscription, redirect)) {
+                    hub.scheduleResubscribe(topic, node());
                 } else {
-                    topic.failed(
+                    topic.onSubscribeFailed(
                             this,
-                            place,
-                            redirect == null ? failed.error() : redirect.forClient(),
-                            !failed.wasAnswered());
+                            subscription,
+                            redirect == null ? failed.error() : redirect.clientError(),
+                            !failed.isErrorReply());
                 }
             }
         });
     }
 
-    /** Asks the node to send no more messages of a topic. */
-    CompletableFuture<Value> leave(Topic topic) {
+    /** Unsubscribes from a topic on the node. */
+    CompletableFuture<Value> unsubscribe(Topic topic) {
         topics.remove(topic);
         if (topic.kind() == Topic.Kind.SHARD) {
-            leaving.merge(topic.name(), 1, Integer::sum);
-            return ask(topic.kind().unsubscribe(), topic)
-                    .whenComplete((answer, problem) ->
-                            leaving.computeIfPresent(topic.name(), (name, count) -> count == 1 ? null : count - 1));
+            pendingUnsubscribes.merge(topic.name(), 1, Integer::sum);
+            return send(topic.kind().unsubscribe(), topic)
+                    .whenComplete((reply, error) -> pendingUnsubscribes.computeIfPresent(
+                            topic.name(), (name, count) -> count == 1 ? null : count - 1));
         }
         return notifications != null
-                        && topic.name().equals(Notifications.SWITCH_CHANNEL)
+                        && topic.name().equals(Notifications.CUTOVER_CHANNEL)
                         && topic.kind() == Topic.Kind.CHANNEL
                 ? ping()
-                : ask(topic.kind().unsubscribe(), topic);
+                : send(topic.kind().unsubscribe(), topic);
     }
 
-    /** A topic has no messages from here. */
-    void forget(Topic topic) {
+    /** Removes a topic without sending a command. */
+    void removeTopic(Topic topic) {
         topics.remove(topic);
     }
 
-    private CompletableFuture<Value> ask(String command, Topic topic) {
+    private CompletableFuture<Value> send(String command, Topic topic) {
         return connection.sendControl(command, topic.name().getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @Override
-    public boolean pushed(ByteBuf bytes) {
-        Message message = Message.of(bytes);
-        if (message != null && message.word().equals("sunsubscribe") && !leaving.containsKey(message.name())) {
+    public boolean onPush(ByteBuf bytes) {
+        PushMessage message = PushMessage.of(bytes);
+        if (message != null
+                && message.type().equals("sunsubscribe")
+                && !pendingUnsubscribes.containsKey(message.name())) {
             bytes.release();
-            ended(message.name());
+            onServerUnsubscribe(message.name());
             return false;
         }
-        if (message != null && message.isAnswer()) {
+        if (message != null && message.isConfirmation()) {
             return true;
         }
         try {
             if (message != null && message.isDropped()) {
-                hub.missed(
+                hub.onMessageDropped(
                         connection.node(),
-                        topics.stream().filter(message::wasOf).toList());
-            } else if (message != null && (notifications == null || !notifications.handles(message, bytes))) {
-                hub.received(this, message, bytes);
+                        topics.stream().filter(message::matchesDropped).toList());
+            } else if (message != null && (notifications == null || !notifications.tryHandle(message, bytes))) {
+                hub.onMessage(this, message, bytes);
             }
         } finally {
             bytes.release();
@@ -129,68 +131,66 @@ final class SubscriberConnection implements PushListener {
     }
 
     /**
-     * A cluster's node has ended a subscription, because its slot has a new owner. With {@code wait=} it is renewed, which
-     * the node accepts after a failover within its shard. Otherwise the subscribers are closed.
+     * Called when a cluster node cancels a shard subscription because the slot has a new owner. If the cluster URI has
+     * {@code wait=}, resubscribes, which succeeds after a failover within the shard. Otherwise disconnects the
+     * subscribers.
      */
-    private void ended(String channel) {
+    private void onServerUnsubscribe(String channel) {
         for (Topic topic : List.copyOf(topics)) {
             if (topic.kind() == Topic.Kind.SHARD && topic.name().equals(channel)) {
                 if (hub.failoverRetries() > 0) {
-                    topic.rejoin(this);
+                    topic.resubscribe(this);
                 } else {
                     topics.remove(topic);
-                    topic.lost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
+                    topic.onConnectionLost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
                 }
             }
         }
     }
 
-    /** The node at the other end. */
     Node node() {
         return connection.node();
     }
 
     @Override
-    public void over(String why) {
-        over = true;
+    public void onClosed(String reason) {
+        closed = true;
         if (notifications != null) {
             notifications.close();
         }
-        hub.lost(this, connection.node(), List.copyOf(topics), why);
+        hub.onConnectionLost(this, connection.node(), List.copyOf(topics), reason);
     }
 
-    /** The loop has a new table. */
-    void changed(RoutingTable now) {
+    void onTableChanged(RoutingTable table) {
         if (notifications != null) {
-            notifications.changed(now);
+            notifications.onTableChanged(table);
         }
     }
 
-    /** Ends the connection, and so closes those who rely on it. */
+    /** Closes the connection, which disconnects its subscribers. */
     void abort() {
         connection.abort();
     }
 
-    /** Is done when all has arrived that the node has sent until now. */
+    /** Sends PING. The future completes after every message that the node sent earlier has arrived. */
     CompletableFuture<Value> ping() {
         return connection.sendControl("PING");
     }
 
-    private void checkLater() {
-        loop.after(TimeUnit.SECONDS.toNanos(CHECK_SECONDS), this::check);
+    private void scheduleCheck() {
+        loop.schedule(TimeUnit.SECONDS.toNanos(PING_INTERVAL_SECONDS), this::pingOrCloseIfIdle);
     }
 
-    /** Ends the connection if it is not needed, or asks whether it is there. */
-    private void check() {
-        if (over) {
+    private void pingOrCloseIfIdle() {
+        if (closed) {
             return;
         }
         if (topics.isEmpty()) {
-            hub.forget(this);
+            hub.remove(this);
             connection.close();
             return;
         }
-        checkLater();
+        scheduleCheck();
         CompletableFuture<?> unused = ping();
     }
 }

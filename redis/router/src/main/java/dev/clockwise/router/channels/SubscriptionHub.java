@@ -3,13 +3,13 @@ package dev.clockwise.router.channels;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
@@ -28,54 +28,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the clients of an event loop listen to, and the connections on which that comes: one to each server, for all clients, or for one that must be counted. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes report
- * their own keys, are listened to at every node. Used in that loop.
+ * Multiplexes the Pub/Sub subscriptions of an event loop's clients over one connection per server. A client that needs
+ * exact subscriber counts gets a dedicated child hub.
  *
- * <p>Memory: some hundred bytes for each name and for each client that listens to it.
+ * <p>A channel is assigned to a node in the same way as a key. Patterns and keyspace notification channels are
+ * subscribed on every node. Each topic and each subscriber costs a few hundred bytes. Confined to one event loop.
  */
 public final class SubscriptionHub implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHub.class);
 
     /**
-     * So long a node is still listened to whose channel has gone to another: other routers may know of that later, and
-     * each message is sent to one node only.
+     * How long a channel stays subscribed on its previous owner. Routers that see the topology change later still
+     * publish there.
      */
-    private static final long LEAVE_AFTER_SECONDS = 10;
+    private static final long UNSUBSCRIBE_DELAY_SECONDS = 10;
 
-    private static final long REDIRECT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long REDIRECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
 
-    /** By server, whatever the id of its node is. A second connection there would bring each message twice. */
-    private final Map<String, SubscriberConnection> feeds = new HashMap<>();
+    /**
+     * Keyed by server address rather than node id, because two connections to one server would deliver each message
+     * twice.
+     */
+    private final Map<String, SubscriberConnection> connections = new HashMap<>();
 
-    /** The servers of nodes, so that no address is parsed for each message. */
+    /** Caches server addresses to avoid parsing one per message. */
     private final Map<Endpoint, String> servers = new HashMap<>();
 
-    private @Nullable Handover handover;
-    private int changes;
+    private @Nullable ChannelHandover handover;
+    private int changeCount;
 
-    /** Whether the last table was one of a move. */
+    /** Whether a move was in progress in the last routing table. */
     private boolean moving;
 
-    /** The loop's hub, if this one serves a single client. */
+    /** The event loop's shared hub if this hub is dedicated to one client; otherwise null. */
     private final @Nullable SubscriptionHub parent;
 
-    /** The hubs of single clients that have topics. They hear of tables from this one. */
+    /** The dedicated hubs that have topics. This hub forwards routing table changes to them. */
     private final Set<SubscriptionHub> children = new LinkedHashSet<>();
 
-    /** The hub of one event loop. */
+    /** Creates the shared hub of an event loop. */
     public SubscriptionHub(FleetLoop loop, Function<RoutingTable, Backend> backends) {
         this(loop, backends, new FanOut(loop), null);
         loop.watch(this);
     }
 
-    /** A hub with connections of its own, so that the nodes count its client. */
-    SubscriptionHub forOneClient() {
+    /** Creates a hub with its own connections, so that the nodes count its client as a separate subscriber. */
+    SubscriptionHub createDedicated() {
         return new SubscriptionHub(loop, backends, fanOut, this);
     }
 
@@ -94,103 +98,105 @@ public final class SubscriptionHub implements TableWatcher {
         return backends.apply(loop.adoptedTable());
     }
 
-    private Map<String, Topic> of(Topic.Kind kind) {
+    private Map<String, Topic> topicsOf(Topic.Kind kind) {
         return topics.getOrDefault(kind, Map.of());
     }
 
-    /** The topic of this name, which may be new. */
+    /** Returns the topic with this name, creating it if necessary. */
     Topic topic(Topic.Kind kind, String name) {
         if (parent != null && parent.children.add(this)) {
             catchUp(parent);
         }
-        return of(kind).computeIfAbsent(name, absent -> new Topic(this, kind, name));
+        return topicsOf(kind).computeIfAbsent(name, absent -> new Topic(this, kind, name));
     }
 
-    /** Takes over the state of a change, which a hub without topics does not follow. */
-    private void catchUp(SubscriptionHub with) {
-        moving = with.moving;
-        List.copyOf(feeds.values()).forEach(feed -> feed.changed(loop.table()));
+    /** Copies the parent's handover state. A dedicated hub receives no table changes while it has no topics. */
+    private void catchUp(SubscriptionHub parentHub) {
+        moving = parentHub.moving;
+        List.copyOf(connections.values()).forEach(connection -> connection.onTableChanged(loop.table()));
         if (handover != null) {
-            handover.end();
+            handover.finish();
         }
-        handover = with.handover == null ? null : with.handover.copyFor(this);
+        handover = parentHub.handover == null ? null : parentHub.handover.copyFor(this);
         if (handover != null) {
-            endHandoverLater();
+            scheduleHandoverEnd();
         }
     }
 
-    /** Whether it serves a single client. */
-    boolean isOfOneClient() {
+    boolean isDedicated() {
         return parent != null;
     }
 
-    /** Nobody needs a topic. */
-    void forget(Topic topic) {
-        of(topic.kind()).remove(topic.name(), topic);
+    /** Removes a topic that has no subscribers left. */
+    void remove(Topic topic) {
+        topicsOf(topic.kind()).remove(topic.name(), topic);
         if (parent != null && topics.values().stream().allMatch(Map::isEmpty)) {
             parent.children.remove(this);
         }
     }
 
-    /** A connection ends because nobody needs it. */
-    void forget(SubscriberConnection feed) {
-        feeds.values().remove(feed);
+    /** Removes a connection that is being closed. */
+    void remove(SubscriberConnection connection) {
+        connections.values().remove(connection);
     }
 
-    /** Sees to it that the messages of a topic come from the nodes where they are sent. */
-    void place(RoutingTable table, Topic topic) {
+    /** Subscribes to a topic on every node that can deliver its messages. */
+    void subscribeOnOwners(RoutingTable table, Topic topic) {
         if (backend().planner().broadcastsMessages()) {
-            placeAtOneSource(table, topic);
+            subscribeOnSingleSource(table, topic);
             return;
         }
-        List<SubscriberConnection> homes = feeds(table, topic);
-        if (homes.isEmpty()) {
-            topic.fail(Planner.NO_OWNER, true);
+        List<SubscriberConnection> ownerConnections = connectionsFor(table, topic);
+        if (ownerConnections.isEmpty()) {
+            topic.fail(RoutePlanner.NO_OWNER, true);
         } else {
-            topic.placeAt(homes, table.isMoving() ? feeds(table.afterMove(), topic) : List.of());
+            topic.setOwners(ownerConnections, table.isMoving() ? connectionsFor(table.afterMove(), topic) : List.of());
         }
     }
 
-    /** A broadcast topic does not follow its owner, because a change of source would lose or repeat messages. */
-    private void placeAtOneSource(RoutingTable table, Topic topic) {
+    /**
+     * Subscribes on one node when all nodes receive every message. That node stays fixed, because switching would lose
+     * or duplicate messages.
+     */
+    private void subscribeOnSingleSource(RoutingTable table, Topic topic) {
         SubscriberConnection source = topic.source;
         if (source == null) {
-            source = feed(Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
+            source = connectionTo(RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
             topic.source = source;
         } else if (!backend().planner().isMessageSource(source.node())) {
             source.abort();
             return;
         }
-        Set<SubscriberConnection> homes = new LinkedHashSet<>(List.of(source));
-        if (topic.isAtEveryNode()) {
-            homes.addAll(feeds(table, topic));
+        Set<SubscriberConnection> ownerConnections = new LinkedHashSet<>(List.of(source));
+        if (topic.spansAllNodes()) {
+            ownerConnections.addAll(connectionsFor(table, topic));
         }
-        topic.placeAt(List.copyOf(homes), List.of());
+        topic.setOwners(List.copyOf(ownerConnections), List.of());
     }
 
-    /** A node has redirected a subscription. It is placed again when the table may have caught up. */
-    void placeAgain(Topic topic, Node from) {
+    /** Refreshes the topology after a redirect, and retries the subscription after a delay. */
+    void scheduleResubscribe(Topic topic, Node from) {
         backend().redirects().refreshTopology(from);
-        loop.after(REDIRECT_NANOS, () -> {
-            if (!topic.isOver()) {
-                place(loop.table(), topic);
+        loop.schedule(REDIRECT_DELAY_NANOS, () -> {
+            if (!topic.isClosed()) {
+                subscribeOnOwners(loop.table(), topic);
             }
         });
     }
 
-    /** Returns how often a topic can be placed again within the wait for a failover. */
+    /** Returns the number of subscription retries that fit into the failover wait. */
     long failoverRetries() {
-        return backend().redirects().failoverWait().toNanos() / REDIRECT_NANOS;
+        return backend().redirects().failoverWait().toNanos() / REDIRECT_DELAY_NANOS;
     }
 
-    private SubscriberConnection feed(Node node) {
-        return feeds.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node));
+    private SubscriberConnection connectionTo(Node node) {
+        return connections.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node));
     }
 
-    private List<SubscriberConnection> feeds(RoutingTable table, Topic topic) {
+    private List<SubscriberConnection> connectionsFor(RoutingTable table, Topic topic) {
         List<SubscriberConnection> found = new ArrayList<>();
-        for (Node node : homes(table, topic)) {
-            found.add(feed(node));
+        for (Node node : ownersOf(table, topic)) {
+            found.add(connectionTo(node));
         }
         return found;
     }
@@ -199,85 +205,88 @@ public final class SubscriptionHub implements TableWatcher {
         return servers.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
     }
 
-    private static List<Node> homes(RoutingTable table, Topic topic) {
-        if (topic.isAtEveryNode()) {
+    private static List<Node> ownersOf(RoutingTable table, Topic topic) {
+        if (topic.spansAllNodes()) {
             return table.serving();
         }
-        Node owner = Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
+        Node owner = RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
         return owner.isNone() ? List.of() : List.of(owner);
     }
 
-    private List<Topic> all() {
+    private List<Topic> allTopics() {
         List<Topic> all = new ArrayList<>();
-        topics.values().forEach(each -> all.addAll(each.values()));
+        topics.values().forEach(byName -> all.addAll(byName.values()));
         return all;
     }
 
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
         if (handover != null) {
-            handover.end();
+            handover.finish();
         }
-        handover = new Handover(this, loop.table());
-        endHandoverLater();
-        List<CompletableFuture<?>> answers = new ArrayList<>();
+        handover = new ChannelHandover(this, loop.table());
+        scheduleHandoverEnd();
+        List<CompletableFuture<?>> replies = new ArrayList<>();
         for (RoutingTable table : next.isMoving() ? List.of(next, next.afterMove()) : List.of(next)) {
-            for (Topic topic : all()) {
-                feeds(table, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
+            for (Topic topic : allTopics()) {
+                connectionsFor(table, topic).forEach(connection -> replies.add(topic.presubscribe(connection)));
             }
         }
-        List.copyOf(children).forEach(child -> answers.add(child.prepare(next)));
-        return Stages.all(answers);
+        List.copyOf(children).forEach(child -> replies.add(child.prepare(next)));
+        return Futures.allOf(replies);
     }
 
-    /** It lasts through a move, however long that takes. */
-    private void endHandoverLater() {
-        int change = ++changes;
-        later(() -> {
-            if (change == changes && handover != null && !moving) {
-                handover.end();
+    /** Ends the handover after the grace period, unless a move is still in progress. */
+    private void scheduleHandoverEnd() {
+        int change = ++changeCount;
+        afterGracePeriod(() -> {
+            if (change == changeCount && handover != null && !moving) {
+                handover.finish();
                 handover = null;
             }
         });
     }
 
     @Override
-    public void changed(RoutingTable now) {
-        List.copyOf(children).forEach(child -> child.changed(now));
+    public void onTableChanged(RoutingTable table) {
+        List.copyOf(children).forEach(child -> child.onTableChanged(table));
         servers.clear();
-        List.copyOf(feeds.values()).forEach(feed -> feed.changed(now));
+        List.copyOf(connections.values()).forEach(connection -> connection.onTableChanged(table));
         boolean wasMoving = moving;
-        moving = now.isMoving();
+        moving = table.isMoving();
         if (wasMoving && !moving) {
-            endHandoverLater();
+            scheduleHandoverEnd();
         }
-        if (!(wasMoving && now.isSwitching())) {
-            all().stream().filter(topic -> !topic.isOver()).forEach(topic -> place(now, topic));
+        if (!(wasMoving && table.isSwitching())) {
+            allTopics().stream().filter(topic -> !topic.isClosed()).forEach(topic -> subscribeOnOwners(table, topic));
         }
     }
 
-    /** Runs something once what was sent to a node by an older topology has arrived. */
-    void later(Runnable leave) {
-        Future<?> unused = loop.loop().schedule(leave, LEAVE_AFTER_SECONDS, TimeUnit.SECONDS);
+    /** Runs a task once messages published under the previous topology have had time to arrive. */
+    void afterGracePeriod(Runnable task) {
+        Future<?> unused = loop.eventLoop().schedule(task, UNSUBSCRIBE_DELAY_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The connection to a node, if there is one. */
+    /** Returns the existing connection to a node, or null. */
     @Nullable
-    SubscriberConnection feedOf(Node node) {
-        return node.isNone() ? null : feeds.get(server(node));
+    SubscriberConnection findConnection(Node node) {
+        return node.isNone() ? null : connections.get(server(node));
     }
 
-    /** A message has arrived. Its bytes stay the caller's. */
-    void received(SubscriberConnection from, Message message, ByteBuf bytes) {
+    /** Handles an incoming message. The caller retains ownership of the buffer. */
+    void onMessage(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
         if (backend().planner().broadcastsMessages()
                 ? isOriginal(from, message, bytes)
-                : handover == null || !handover.holds(from, message, bytes)) {
+                : handover == null || !handover.tryHold(from, message, bytes)) {
             deliver(message, bytes);
         }
     }
 
-    /** Whether this copy of a broadcast message counts: a notification from a primary, or a message from its topic's source. */
-    private boolean isOriginal(SubscriberConnection from, Message message, ByteBuf bytes) {
+    /**
+     * Deduplicates broadcast messages: accepts only notifications from primaries, and messages from the topic's source
+     * connection.
+     */
+    private boolean isOriginal(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
         if (message.isPublished() && Notifications.isChannel(message.channel(bytes))) {
             return loop.table().has(Endpoint.of(from.node()));
         }
@@ -285,43 +294,45 @@ public final class SubscriptionHub implements TableWatcher {
         return topic != null && topic.source == from;
     }
 
-    private @Nullable Topic topicOf(Message message) {
+    private @Nullable Topic topicOf(PushMessage message) {
         for (Topic.Kind kind : Topic.Kind.values()) {
-            if (kind.message().equals(message.word())) {
-                return of(kind).get(message.name());
+            if (kind.message().equals(message.type())) {
+                return topicsOf(kind).get(message.name());
             }
         }
         return null;
     }
 
-    /** Gives a message of a node, which stays as it is, to all who listen. */
-    void deliver(Message message, ByteBuf bytes) {
+    /** Delivers a message to all its subscribers without modifying the buffer. */
+    void deliver(PushMessage message, ByteBuf bytes) {
         Topic topic = topicOf(message);
         if (topic != null) {
-            fanOut.deliver(topic.listeners(), bytes);
+            fanOut.deliver(topic.subscribers(), bytes);
         }
     }
 
-    /** A message of these topics was dropped. Their listeners are closed, because nothing else notifies them. */
-    void missed(Node node, List<Topic> missed) {
+    /** Disconnects the subscribers of a dropped message, which is the only way to signal the gap. */
+    void onMessageDropped(Node node, List<Topic> affected) {
         LOG.warn(
-                "the router has no room for a message of node {} (one may have {} bytes): its subscribers are closed; publish less, or raise -Xmx",
+                "not enough memory for a Pub/Sub message from node {} (the limit is {} bytes per"
+                        + " message): disconnecting its subscribers; publish smaller messages, or raise -Xmx",
                 node.quotedId(),
-                loop.memory().largestReply());
-        missed.forEach(topic -> List.of(topic.listeners()).forEach(Subscriptions::cut));
+                loop.memory().maxReplyBytes());
+        affected.forEach(topic -> List.of(topic.subscribers()).forEach(Subscriptions::disconnect));
     }
 
-    /** A connection is over: whoever relied on it has missed something, and is let go. */
-    void lost(SubscriberConnection feed, Node node, List<Topic> relied, String why) {
-        forget(feed);
-        if (!relied.isEmpty()) {
+    /** Disconnects the subscribers that depended on a lost connection, because they may have missed messages. */
+    void onConnectionLost(SubscriberConnection connection, Node node, List<Topic> affected, String reason) {
+        remove(connection);
+        if (!affected.isEmpty()) {
             LOG.warn(
-                    "the messages of node {} are lost ({}): clients that listen to its {} channels and patterns are closed",
+                    "lost the Pub/Sub connection to node {} ({}): disconnecting the subscribers of its"
+                            + " {} channels and patterns",
                     node.quotedId(),
-                    why,
-                    relied.size());
+                    reason,
+                    affected.size());
         }
-        String error = "NODEDOWN node " + node.quotedId() + " is down (" + why + "): nothing was subscribed";
-        relied.forEach(topic -> topic.lost(feed, error));
+        String error = "NODEDOWN node " + node.quotedId() + " is down (" + reason + "): nothing was subscribed";
+        affected.forEach(topic -> topic.onConnectionLost(connection, error));
     }
 }

@@ -2,11 +2,11 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
@@ -24,36 +24,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one client listens to, and what it is given of that. A client that does not take its messages is closed: once
- * {@value #MOST_UNREAD} bytes of them wait, or {@value #MUCH_UNREAD} for {@value #PATIENCE_SECONDS} seconds, as Redis
- * does by default. Used in the session's event loop.
+ * The Pub/Sub subscriptions of one client. As in Redis by default, a slow subscriber is disconnected when its output
+ * buffer exceeds {@value #HARD_LIMIT_BYTES} bytes, or exceeds {@value #SOFT_LIMIT_BYTES} bytes for
+ * {@value #SOFT_LIMIT_SECONDS} seconds. Confined to the session's event loop.
  */
 public final class Subscriptions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
-    static final long MOST_UNREAD = 32 << 20;
-    static final long MUCH_UNREAD = 8 << 20;
-    static final long PATIENCE_SECONDS = 60;
+    static final long HARD_LIMIT_BYTES = 32 << 20;
+    static final long SOFT_LIMIT_BYTES = 8 << 20;
+    static final long SOFT_LIMIT_SECONDS = 60;
 
-    /** About what a topic costs beside its name, in bytes. */
-    private static final int TOPIC_OVERHEAD = 512;
+    /** Approximate memory per topic, excluding its name. */
+    private static final int TOPIC_OVERHEAD_BYTES = 512;
 
     private final ClientSession session;
 
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
-    /** Whether it shares no connection to a node with other clients. */
-    private final boolean alone;
+    /** Whether this client has its own node connections. */
+    private final boolean dedicated;
 
-    private @Nullable SubscriptionHub own;
+    private @Nullable SubscriptionHub dedicatedHub;
 
     private long bytes;
     private boolean slow;
-    private long slowSince;
+    private long slowSinceNanos;
 
-    /** A client that listens to nothing yet.  */
-    public Subscriptions(ClientSession session, boolean alone) {
-        this.alone = alone;
+    public Subscriptions(ClientSession session, boolean dedicated) {
+        this.dedicated = dedicated;
         this.session = session;
     }
 
@@ -69,117 +68,119 @@ public final class Subscriptions {
         return session.isClosed();
     }
 
-    /** Serves SUBSCRIBE, UNSUBSCRIBE, or one of their forms for patterns and shards. */
+    /** Handles SUBSCRIBE, UNSUBSCRIBE, and their pattern and shard variants. */
     public void serve(
             SubscriptionHub hub, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         session.awaitReplies();
-        List<String> names = IntStream.range(1, request.arguments())
+        List<String> names = IntStream.range(1, request.argumentCount())
                 .mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1))
                 .toList();
         for (Topic.Kind kind : Topic.Kind.values()) {
             if (spec.name().equals(kind.subscribe())) {
-                if (alone && own == null) {
-                    own = hub.forOneClient();
+                if (dedicated && dedicatedHub == null) {
+                    dedicatedHub = hub.createDedicated();
                 }
-                new PendingSubscribe(this, pending).start(own == null ? hub : own, table, kind, names);
+                new PendingSubscribe(this, pending)
+                        .start(dedicatedHub == null ? hub : dedicatedHub, table, kind, names);
             } else if (spec.name().equals(kind.unsubscribe())) {
-                leave(kind, names.isEmpty() ? List.copyOf(of(kind).keySet()) : names, pending);
+                unsubscribe(kind, names.isEmpty() ? List.copyOf(topicsOf(kind).keySet()) : names, pending);
             }
         }
     }
 
-    private Map<String, Topic> of(Topic.Kind kind) {
+    private Map<String, Topic> topicsOf(Topic.Kind kind) {
         return topics.getOrDefault(kind, Map.of());
     }
 
-    /** What the client counts: channels and patterns together, those of shards apart. */
+    /**
+     * Returns the subscription count as Redis reports it: channels and patterns together, shard channels separately.
+     */
     private int count(Topic.Kind kind) {
         return kind == Topic.Kind.SHARD
-                ? of(kind).size()
-                : of(Topic.Kind.CHANNEL).size() + of(Topic.Kind.PATTERN).size();
+                ? topicsOf(kind).size()
+                : topicsOf(Topic.Kind.CHANNEL).size()
+                        + topicsOf(Topic.Kind.PATTERN).size();
     }
 
-    /** Listens to a topic, from now on. */
     void add(Topic topic) {
         if (topics.computeIfAbsent(topic.kind(), kind -> new LinkedHashMap<>()).put(topic.name(), topic) == null) {
-            bytes += topic.name().length() + TOPIC_OVERHEAD;
+            bytes += topic.name().length() + TOPIC_OVERHEAD_BYTES;
         }
         topic.add(this);
     }
 
-    /** The reply waits for the nodes. So whoever counts receivers afterwards does not count this client. */
-    private void leave(Topic.Kind kind, List<String> names, PendingReply pending) {
-        List<CompletableFuture<Void>> reported = new ArrayList<>();
+    /** Unsubscribes, and replies only after the nodes confirm, so that a later PUBLISH does not count this client. */
+    private void unsubscribe(Topic.Kind kind, List<String> names, PendingReply pending) {
+        List<CompletableFuture<Void>> acks = new ArrayList<>();
         ByteBuf confirmations = protocol().write(out -> {
             for (String name : names) {
-                Topic topic = topics.containsKey(kind) ? of(kind).remove(name) : null;
+                Topic topic = topics.containsKey(kind) ? topicsOf(kind).remove(name) : null;
                 if (topic != null) {
-                    bytes -= name.length() + TOPIC_OVERHEAD;
-                    reported.add(topic.remove(this));
+                    bytes -= name.length() + TOPIC_OVERHEAD_BYTES;
+                    acks.add(topic.remove(this));
                 }
-                confirm(out, kind, kind.unsubscribe(), name);
+                writeConfirmation(out, kind, kind.unsubscribe(), name);
             }
             if (names.isEmpty()) {
-                confirm(out, kind, kind.unsubscribe(), null);
+                writeConfirmation(out, kind, kind.unsubscribe(), null);
             }
         });
         CompletableFuture<?> unused =
-                Stages.all(reported).whenComplete((done, problem) -> pending.complete(confirmations));
+                Futures.allOf(acks).whenComplete((done, error) -> pending.complete(confirmations));
     }
 
-    /** Stops listening to everything. {@code then} runs when the nodes have answered, or never will. */
-    public void leaveAll(Runnable then) {
+    /** Removes all subscriptions. The callback runs after the nodes have replied or failed. */
+    public void unsubscribeAll(Runnable callback) {
         List<Topic> all = new ArrayList<>();
-        topics.values().forEach(each -> all.addAll(each.values()));
+        topics.values().forEach(byName -> all.addAll(byName.values()));
         topics.clear();
         bytes = 0;
-        CompletableFuture<?> unused = Stages.all(
+        CompletableFuture<?> unused = Futures.allOf(
                         all.stream().map(topic -> topic.remove(this)).toList())
-                .whenComplete((done, problem) -> then.run());
+                .whenComplete((done, error) -> callback.run());
     }
 
     /**
-     * Something was missed or will be, so that the client is to begin anew: it is closed, at once if it does not take
-     * what it was given.
+     * Disconnects the client to signal that it has missed messages. Pending output is flushed unless the client has
+     * stopped reading.
      */
-    void cut() {
-        leaveAll(() -> {});
-        boolean takes = session.sink().isWritable();
-        session.end();
-        if (!takes) {
+    void disconnect() {
+        unsubscribeAll(() -> {});
+        boolean writable = session.sink().isWritable();
+        session.closeGracefully();
+        if (!writable) {
             session.sink().abort();
         }
     }
 
-    /** Informs the client what it listens to now, or no longer. */
-    void confirm(RespWriter out, Topic.Kind kind, String word, @Nullable String name) {
-        out.push(3).blob(word);
+    /** Writes a subscribe or unsubscribe confirmation. */
+    void writeConfirmation(RespWriter out, Topic.Kind kind, String type, @Nullable String name) {
+        out.push(3).blob(type);
         if (name == null) {
-            out.nothing();
+            out.nullValue();
         } else {
             out.blob(name.getBytes(StandardCharsets.ISO_8859_1));
         }
         out.integer(count(kind));
     }
 
-    /** About how many bytes its topics hold. */
+    /** Returns the approximate memory used by the subscriptions. */
     public long bytes() {
         return bytes;
     }
 
-    /** Whether the client listens to anything. */
-    public boolean areAny() {
-        return topics.values().stream().anyMatch(each -> !each.isEmpty());
+    public boolean isSubscribed() {
+        return topics.values().stream().anyMatch(byName -> !byName.isEmpty());
     }
 
-    /** Whether the client can distinguish messages from replies by their order only, so that most commands are refused. */
-    public boolean isConfined() {
-        return !topics.isEmpty() && protocol() == RedisProtocol.RESP2 && areAny();
+    /** Returns whether the client is in RESP2 subscriber mode, in which most commands are rejected. */
+    public boolean isInSubscriberMode() {
+        return !topics.isEmpty() && protocol() == RedisProtocol.RESP2 && isSubscribed();
     }
 
-    /** Why a command is refused while the client listens; empty if it is not. */
-    public String refusal(CommandSpec spec) {
-        if (!isConfined() || spec.treatment() == Treatment.SUBSCRIBE) {
+    /** Returns the error for a command that subscriber mode forbids, or an empty string. */
+    public String checkAllowed(CommandSpec spec) {
+        if (!isInSubscriberMode() || spec.routingMode() == RoutingMode.SUBSCRIBE) {
             return "";
         }
         return switch (spec.name()) {
@@ -190,35 +191,36 @@ public final class Subscriptions {
         };
     }
 
-    /** Gives the client a message, which this owns. */
+    /** Writes a message to the client, taking ownership of the buffer. */
     void deliver(ByteBuf message) {
-        if (session.isEnding()) {
+        if (session.isClosing()) {
             message.release();
             return;
         }
         session.sink().message(message);
-        session.memory().count();
-        long unread = session.sink().unread();
-        if (unread > MOST_UNREAD || isSlow(unread)) {
+        session.memory().update();
+        long pendingBytes = session.sink().pendingBytes();
+        if (pendingBytes > HARD_LIMIT_BYTES || isSlow(pendingBytes)) {
             LOG.warn(
-                    "client {} at {} is closed: it does not take the messages that it listens to ({} bytes wait)",
+                    "disconnecting client {} at {}: it is reading its Pub/Sub messages too slowly ({}"
+                            + " bytes are pending)",
                     session.id(),
                     session.sink().remoteAddress(),
-                    unread);
-            leaveAll(() -> {});
+                    pendingBytes);
+            unsubscribeAll(() -> {});
             session.sink().abort();
         }
     }
 
-    private boolean isSlow(long unread) {
-        if (unread <= MUCH_UNREAD) {
+    private boolean isSlow(long pendingBytes) {
+        if (pendingBytes <= SOFT_LIMIT_BYTES) {
             slow = false;
             return false;
         }
         if (!slow) {
             slow = true;
-            slowSince = session.loop().nanoTime();
+            slowSinceNanos = session.loop().nanoTime();
         }
-        return session.loop().nanoTime() - slowSince > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        return session.loop().nanoTime() - slowSinceNanos > TimeUnit.SECONDS.toNanos(SOFT_LIMIT_SECONDS);
     }
 }

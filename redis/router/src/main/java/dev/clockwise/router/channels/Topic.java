@@ -1,7 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.backend.Redirect;
-import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients of one event loop listen to under a name: a channel, or the channels of a pattern; and the nodes that
- * send its messages. Used in that loop.
+ * A Pub/Sub channel or pattern, with its subscribers and the nodes on which the router has subscribed to it. Confined
+ * to one event loop.
  */
 final class Topic {
 
-    /** What is listened to, with the words of its commands and messages. */
+    /** The kind of subscription, which determines the command and message names. */
     enum Kind {
         CHANNEL(""),
         PATTERN("p"),
@@ -29,29 +29,29 @@ final class Topic {
             this.prefix = prefix;
         }
 
-        /** The command that begins to listen. */
+        /** Returns the name of the subscribe command. */
         String subscribe() {
             return prefix + "subscribe";
         }
 
-        /** The command that ends it. */
+        /** Returns the name of the unsubscribe command. */
         String unsubscribe() {
             return prefix + "unsubscribe";
         }
 
-        /** The word that begins a message. */
+        /** Returns the push message type. */
         String message() {
             return prefix + "message";
         }
     }
 
-    /** That one node sends the messages. */
-    static final class Place {
+    /** The state of the subscription on one node. */
+    static final class NodeSubscription {
         private boolean confirmed;
-        private boolean home = true;
+        private boolean currentOwner = true;
 
-        /** A move will make it a home. */
-        private boolean coming;
+        /** Whether the node will own the topic after the current move. */
+        private boolean futureOwner;
     }
 
     private static final int MAX_REDIRECTS = 100;
@@ -59,31 +59,34 @@ final class Topic {
     private final SubscriptionHub hub;
     private final Kind kind;
     private final String name;
-    private final Set<Subscriptions> listeners = new LinkedHashSet<>();
-    /** Those in their order, until they change. */
-    private Subscriptions @Nullable [] listed;
+    private final Set<Subscriptions> subscribers = new LinkedHashSet<>();
+    /** Cached array of the subscribers; null after a change. */
+    private Subscriptions @Nullable [] subscriberSnapshot;
 
-    /** Requests to listen that are not answered yet. */
+    /** Subscribe commands that are waiting for confirmation. */
     private final Set<PendingSubscribe> requests = new LinkedHashSet<>();
 
     private CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final Map<SubscriberConnection, Place> places = new LinkedHashMap<>();
-    /** In a Redis Cluster every node has each message. They are taken from this one, for as long as the topic lasts. */
+    private final Map<SubscriberConnection, NodeSubscription> nodeSubscriptions = new LinkedHashMap<>();
+    /** In Redis Cluster every node receives every message. Only this connection's copies are delivered. */
     @Nullable
     SubscriberConnection source;
 
     private int redirects;
-    private boolean leavingLater;
-
-    /** A node stopped being a home while the timer ran. It must get its full time too. */
-    private boolean leftMeanwhile;
-
-    private boolean over;
+    private boolean cleanupScheduled;
 
     /**
-     * A topic that nobody listens to yet.
+     * Set if another node lost ownership while the cleanup timer was running, so that it also gets the full grace
+     * period.
+     */
+    private boolean restartCleanupTimer;
+
+    private boolean closed;
+
+    /**
+     * Creates a topic without subscribers.
      *
-     * @param name a character for each byte
+     * @param name the name, decoded as ISO-8859-1
      */
     Topic(SubscriptionHub hub, Kind kind, String name) {
         this.hub = hub;
@@ -95,199 +98,211 @@ final class Topic {
         return kind;
     }
 
-    /** Its name, a character for each byte. */
     String name() {
         return name;
     }
 
-    /** Whether every node may send its messages. Only such a topic can carry keyspace notifications. */
-    boolean isAtEveryNode() {
+    /**
+     * Returns whether any node may deliver messages for this topic. Only such topics can carry keyspace notifications.
+     */
+    boolean spansAllNodes() {
         return kind == Kind.PATTERN || (kind == Kind.CHANNEL && Notifications.isChannel(name));
     }
 
-    /** Those who listen, in the order in which they came. */
-    Subscriptions[] listeners() {
-        Subscriptions[] all = listed;
+    /** Returns the subscribers in subscription order. */
+    Subscriptions[] subscribers() {
+        Subscriptions[] all = subscriberSnapshot;
         if (all == null) {
-            all = listeners.toArray(Subscriptions[]::new);
-            listed = all;
+            all = subscribers.toArray(Subscriptions[]::new);
+            subscriberSnapshot = all;
         }
         return all;
     }
 
-    void add(Subscriptions listener) {
-        listeners.add(listener);
-        listed = null;
+    void add(Subscriptions subscriber) {
+        subscribers.add(subscriber);
+        subscriberSnapshot = null;
     }
 
-    /** Lets go of a listener. The result is done when the nodes know, if they need to. */
-    CompletableFuture<Void> remove(Subscriptions listener) {
-        listeners.remove(listener);
-        listed = null;
-        return release();
+    /**
+     * Removes a subscriber. If it was the last one, the future completes when the nodes have confirmed the unsubscribe.
+     */
+    CompletableFuture<Void> remove(Subscriptions subscriber) {
+        subscribers.remove(subscriber);
+        subscriberSnapshot = null;
+        return closeIfUnused();
     }
 
-    /** A request to listen keeps the topic, until it lets go. */
-    void hold(PendingSubscribe request) {
+    /** Keeps the topic open for a pending subscribe command. */
+    void addPending(PendingSubscribe request) {
         requests.add(request);
     }
 
-    void letGo(PendingSubscribe request) {
+    void removePending(PendingSubscribe request) {
         requests.remove(request);
-        CompletableFuture<?> unused = release();
+        CompletableFuture<?> unused = closeIfUnused();
     }
 
-    /** Is done when its messages come from all the nodes that they should come from. */
+    /** Returns a future that completes when all current owners have confirmed the subscription. */
     CompletableFuture<Void> whenReady() {
         return isReady() ? CompletableFuture.completedFuture(null) : ready;
     }
 
     private boolean isReady() {
-        boolean any = false;
-        for (Place place : places.values()) {
-            if (place.home && !place.confirmed) {
+        boolean hasOwner = false;
+        for (NodeSubscription subscription : nodeSubscriptions.values()) {
+            if (subscription.currentOwner && !subscription.confirmed) {
                 return false;
             }
-            any |= place.home;
+            hasOwner |= subscription.currentOwner;
         }
-        return any;
+        return hasOwner;
     }
 
-    /** Its messages are to come from {@code homes}, and after a move from {@code coming}. Other nodes are left later. */
-    void placeAt(List<SubscriberConnection> homes, List<SubscriberConnection> coming) {
-        places.forEach((feed, place) -> {
-            leftMeanwhile |= leavingLater && place.home && !homes.contains(feed);
-            place.home = homes.contains(feed);
+    /**
+     * Subscribes on the current owners and on the owners after the move. Other nodes are unsubscribed after a grace
+     * period.
+     */
+    void setOwners(List<SubscriberConnection> owners, List<SubscriberConnection> futureOwners) {
+        nodeSubscriptions.forEach((connection, subscription) -> {
+            restartCleanupTimer |= cleanupScheduled && subscription.currentOwner && !owners.contains(connection);
+            subscription.currentOwner = owners.contains(connection);
         });
-        for (SubscriberConnection feed : homes) {
-            if (!over && !places.containsKey(feed)) {
-                Place place = new Place();
-                places.put(feed, place);
-                CompletableFuture<?> unused = feed.join(this, place);
+        for (SubscriberConnection connection : owners) {
+            if (!closed && !nodeSubscriptions.containsKey(connection)) {
+                NodeSubscription subscription = new NodeSubscription();
+                nodeSubscriptions.put(connection, subscription);
+                CompletableFuture<?> unused = connection.subscribe(this, subscription);
             }
         }
-        for (SubscriberConnection feed : coming) {
-            CompletableFuture<?> unused = prepareAt(feed);
+        for (SubscriberConnection connection : futureOwners) {
+            CompletableFuture<?> unused = presubscribe(connection);
         }
-        places.forEach((feed, place) -> place.coming = coming.contains(feed));
-        settle();
+        nodeSubscriptions.forEach(
+                (connection, subscription) -> subscription.futureOwner = futureOwners.contains(connection));
+        completeIfReady();
     }
 
-    /** Asks a node for the messages that it will send after a topology change. */
-    CompletableFuture<?> prepareAt(SubscriberConnection feed) {
-        if (over || places.containsKey(feed)) {
+    /** Subscribes in advance on a node that will own the topic after a topology change. */
+    CompletableFuture<?> presubscribe(SubscriberConnection connection) {
+        if (closed || nodeSubscriptions.containsKey(connection)) {
             return CompletableFuture.completedFuture(null);
         }
-        Place place = new Place();
-        place.home = false;
-        places.put(feed, place);
-        return feed.join(this, place);
+        NodeSubscription subscription = new NodeSubscription();
+        subscription.currentOwner = false;
+        nodeSubscriptions.put(connection, subscription);
+        return connection.subscribe(this, subscription);
     }
 
-    void confirmed(Place place) {
-        place.confirmed = true;
+    void onConfirmed(NodeSubscription subscription) {
+        subscription.confirmed = true;
         redirects = 0;
-        settle();
+        completeIfReady();
     }
 
-    private void settle() {
-        if (over || !isReady()) {
+    private void completeIfReady() {
+        if (closed || !isReady()) {
             return;
         }
         CompletableFuture<Void> awaited = ready;
         ready = new CompletableFuture<>();
         awaited.complete(null);
-        if (!leavingLater && places.values().stream().anyMatch(place -> !place.home && !place.coming)) {
-            leavingLater = true;
-            hub.later(this::leaveOthers);
+        if (!cleanupScheduled
+                && nodeSubscriptions.values().stream()
+                        .anyMatch(subscription -> !subscription.currentOwner && !subscription.futureOwner)) {
+            cleanupScheduled = true;
+            hub.afterGracePeriod(this::unsubscribeFormerOwners);
         }
     }
 
-    /** Leaves the nodes whose topic this was, unless it has become theirs again. */
-    private void leaveOthers() {
-        if (leftMeanwhile) {
-            leftMeanwhile = false;
-            hub.later(this::leaveOthers);
+    private void unsubscribeFormerOwners() {
+        if (restartCleanupTimer) {
+            restartCleanupTimer = false;
+            hub.afterGracePeriod(this::unsubscribeFormerOwners);
             return;
         }
-        leavingLater = false;
-        if (over || !isReady()) {
+        cleanupScheduled = false;
+        if (closed || !isReady()) {
             return;
         }
-        places.entrySet().removeIf(entry -> {
-            boolean needless = !entry.getValue().home && !entry.getValue().coming;
-            if (needless) {
-                CompletableFuture<?> unused = entry.getKey().leave(this);
+        nodeSubscriptions.entrySet().removeIf(entry -> {
+            boolean formerOwner = !entry.getValue().currentOwner && !entry.getValue().futureOwner;
+            if (formerOwner) {
+                CompletableFuture<?> unused = entry.getKey().unsubscribe(this);
             }
-            return needless;
+            return formerOwner;
         });
     }
 
-    /** A node has ended its connection: those who rely on it are let go. */
-    void lost(SubscriberConnection feed, String error) {
-        Place place = places.remove(feed);
-        source = source == feed ? null : source;
-        if (place != null && place.home) {
+    /** Fails the topic if the lost connection was to a current owner. */
+    void onConnectionLost(SubscriberConnection connection, String error) {
+        NodeSubscription subscription = nodeSubscriptions.remove(connection);
+        source = source == connection ? null : source;
+        if (subscription != null && subscription.currentOwner) {
             fail(error, true);
         }
     }
 
-    /** A node has refused it, or could not be asked. */
-    void failed(SubscriberConnection feed, Place place, String error, boolean lost) {
+    /** Called when a node rejects the subscription or cannot be reached. */
+    void onSubscribeFailed(
+            SubscriberConnection connection, NodeSubscription subscription, String error, boolean nodeLost) {
 
-        if (places.remove(feed, place)) {
-            feed.forget(this);
-            source = source == feed ? null : source;
-            if (place.home) {
-                fail(error, lost);
+        if (nodeSubscriptions.remove(connection, subscription)) {
+            connection.removeTopic(this);
+            source = source == connection ? null : source;
+            if (subscription.currentOwner) {
+                fail(error, nodeLost);
             }
         }
     }
 
-    /** Subscribes again at a node that has ended the subscription. */
-    void rejoin(SubscriberConnection feed) {
-        places.remove(feed);
-        placeAt(List.of(feed), List.of());
+    /** Subscribes again on a node that has canceled the subscription. */
+    void resubscribe(SubscriberConnection connection) {
+        nodeSubscriptions.remove(connection);
+        setOwners(List.of(connection), List.of());
     }
 
-    /** The node does not serve the slot of this shard channel now. Returns whether it should be placed again. */
-    boolean redirected(SubscriberConnection feed, Place place, Redirect redirect) {
+    /**
+     * Called when a node does not serve this shard channel's slot. Returns whether the subscription should be retried.
+     */
+    boolean onRedirect(SubscriberConnection connection, NodeSubscription subscription, Redirect redirect) {
         // Existing subscribers do not follow a slot to another shard, because they may have missed messages.
-        long maxMoves = listeners.isEmpty() ? MAX_REDIRECTS : 0;
-        long limit = redirect.namesNode() ? maxMoves : hub.failoverRetries();
-        if (++redirects > limit || !places.remove(feed, place)) {
+        long maxMoves = subscribers.isEmpty() ? MAX_REDIRECTS : 0;
+        long limit = redirect.hasTarget() ? maxMoves : hub.failoverRetries();
+        if (++redirects > limit || !nodeSubscriptions.remove(connection, subscription)) {
             return false;
         }
-        feed.forget(this);
+        connection.removeTopic(this);
         source = null;
         return true;
     }
 
-    /** Whether nobody needs it any more. */
-    boolean isOver() {
-        return over;
+    boolean isClosed() {
+        return closed;
     }
 
-    /** There is no way to its messages: requests to listen get an error, and those who listen are let go. */
-    void fail(String error, boolean lost) {
+    /** Fails the pending subscribe commands and disconnects the existing subscribers. */
+    void fail(String error, boolean nodeLost) {
         for (PendingSubscribe request : List.copyOf(requests)) {
-            request.failed(error, lost);
+            request.fail(error, nodeLost);
         }
-        for (Subscriptions listener : listeners()) {
-            listener.cut();
+        for (Subscriptions subscriber : subscribers()) {
+            subscriber.disconnect();
         }
     }
 
-    /** Leaves all nodes if nobody needs it. */
-    private CompletableFuture<Void> release() {
-        if (over || !listeners.isEmpty() || !requests.isEmpty()) {
+    /** Unsubscribes on all nodes if no subscriber or pending command is left. */
+    private CompletableFuture<Void> closeIfUnused() {
+        if (closed || !subscribers.isEmpty() || !requests.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        over = true;
-        hub.forget(this);
+        closed = true;
+        hub.remove(this);
 
-        List<SubscriberConnection> left = List.copyOf(places.keySet());
-        places.clear();
-        return Stages.all(left.stream().map(feed -> feed.leave(this)).toList());
+        List<SubscriberConnection> connections = List.copyOf(nodeSubscriptions.keySet());
+        nodeSubscriptions.clear();
+        return Futures.allOf(connections.stream()
+                .map(connection -> connection.unsubscribe(this))
+                .toList());
     }
 }

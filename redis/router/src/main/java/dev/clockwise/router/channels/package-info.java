@@ -1,7 +1,7 @@
 /**
- * Publish and subscribe. {@code Subscriptions} is what one client listens to. The {@code SubscriptionHub} of an event loop
- * has a {@code Topic} for each channel or pattern, and one {@code SubscriberConnection} to each server for all its clients.
- * PUBLISH is an ordinary command, which the planner sends to the channel's owner.
+ * Pub/Sub. {@code Subscriptions} holds one client's subscriptions. Each event loop's {@code SubscriptionHub} has a
+ * {@code Topic} per channel or pattern, and one shared {@code SubscriberConnection} per server. PUBLISH is an ordinary
+ * command that the planner routes to the channel's owner.
  */
 @NullMarked
 package dev.clockwise.router.channels;

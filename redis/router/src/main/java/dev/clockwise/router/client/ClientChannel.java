@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.Outgoing;
+import dev.clockwise.router.node.OutputBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,44 +21,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client at the other end of a channel. Used in the channel's event loop, which is that of the session. */
+/**
+ * The Netty handler that connects a client's socket to its {@link ClientSession}. Confined to the channel's event loop.
+ */
 public final class ClientChannel extends ChannelInboundHandlerAdapter implements ReplySink {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
-    /** A refused client has so long to finish sending. */
+    /** How long a rejected client may keep sending before its socket is closed. */
     private static final long LINGER_SECONDS = 10;
 
     private final Channel channel;
-    private final Outgoing outgoing;
+    private final OutputBuffer output;
     private final ClientSession session;
-    private boolean heard;
+    private boolean receivedData;
 
-    /** Whether the client takes no more replies. What it has sent is still served, as Redis does. */
-    private boolean gone;
+    /** Set when replies can no longer be written. As in Redis, requests already received are still executed. */
+    private boolean outputClosed;
 
-    /** A client that has just come. {@code open} makes its session, which gives its replies to this. */
-    public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, ClientSession> open) {
+    /** Creates the handler for a new client. {@code sessionFactory} receives this handler as the reply sink. */
+    public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, ClientSession> sessionFactory) {
         this.channel = channel;
-        this.outgoing = new Outgoing(channel, loop.flush());
-        this.session = open.apply(this);
+        this.output = new OutputBuffer(channel, loop.flush());
+        this.session = sessionFactory.apply(this);
     }
 
-    /** The client's session. */
     public ClientSession session() {
         return session;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!heard) {
-            // Not earlier: a client that leaves in the TLS handshake is closed at once.
-            heard = true;
+        if (!receivedData) {
+            // Enabled only now, so that a client that disconnects during the TLS handshake is closed immediately.
+            receivedData = true;
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
         }
-        session.loop().memory().evict();
-        session.received((ByteBuf) message);
+        session.loop().memory().runPendingEvictions();
+        session.onData((ByteBuf) message);
     }
 
     @Override
@@ -67,10 +68,10 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
             if (session.isClosed()) {
                 close();
             } else {
-                session.inputEnded();
+                session.onInputClosed();
             }
         } else if (event instanceof ChannelOutputShutdownEvent && !session.isClosed()) {
-            broke(); // TLS reports a failed write in no other way
+            onBrokenConnection(); // with TLS, this event is the only sign of a failed write
         }
     }
 
@@ -79,48 +80,48 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         if (isWritable()) {
             session.resume();
         } else {
-            session.paused();
+            session.onUnwritable();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        outgoing.clear();
-        if (gone && !session.isClosed()) {
-            session.inputEnded();
+        output.clear();
+        if (outputClosed && !session.isClosed()) {
+            session.onInputClosed();
         } else {
             session.close();
         }
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-        if (!(thrown instanceof IOException)) {
-            LOG.error("a fault of the router with client {}", session.id(), thrown);
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            LOG.error("unexpected router error while serving client {}", session.id(), cause);
             abort();
-        } else if (thrown instanceof SSLException || !heard || session.isClosed()) {
+        } else if (cause instanceof SSLException || !receivedData || session.isClosed()) {
             abort();
         } else {
-            broke();
+            onBrokenConnection();
         }
     }
 
-    /** Redis drops what a blocked client has sent, too. */
-    private void broke() {
+    /** Handles an I/O error. As in Redis, the remaining requests of a blocked client are discarded. */
+    private void onBrokenConnection() {
         if (session.isBlocked()) {
             abort();
-        } else if (!gone) {
-            gone = true;
+        } else if (!outputClosed) {
+            outputClosed = true;
             channel.eventLoop().execute(session::resume);
         }
     }
 
     @Override
     public void reply(ByteBuf reply) {
-        if (gone) {
+        if (outputClosed) {
             reply.release();
         } else {
-            outgoing.add(reply);
+            output.add(reply);
         }
     }
 
@@ -130,25 +131,28 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     }
 
     @Override
-    public boolean sharesBytes() {
+    public boolean isZeroCopy() {
         return channel.pipeline().get(SslHandler.class) == null;
     }
 
     @Override
-    public long unread() {
-        return outgoing.unwritten();
+    public long pendingBytes() {
+        return output.pendingBytes();
     }
 
     @Override
-    public void whenTaken(Runnable then) {
-        outgoing.whenWritten(then);
+    public void whenWritten(Runnable callback) {
+        output.whenWritten(callback);
     }
 
-    /** Closing a socket with unread bytes resets it, and the last reply is lost. So the bytes are read and dropped. */
+    /**
+     * Drains the input before closing, because closing a socket with unread data sends a TCP reset that discards the
+     * last reply.
+     */
     @Override
-    public void linger() {
-        read(true);
-        outgoing.whenWritten(() -> {
+    public void closeLingering() {
+        setReading(true);
+        output.whenWritten(() -> {
             if (channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
                 Future<?> unused = socket.shutdownOutput();
                 Future<?> timer = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
@@ -161,7 +165,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void abort() {
-        if (gone) {
+        if (outputClosed) {
             session.close(); // the channel may be closed already
         }
         Future<?> unused = channel.close();
@@ -169,36 +173,36 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public boolean isWritable() {
-        return gone || outgoing.isWritable();
+        return outputClosed || output.isWritable();
     }
 
     @Override
-    public void read(boolean wanted) {
-        if (channel.config().isAutoRead() != wanted) {
-            channel.config().setAutoRead(wanted);
+    public void setReading(boolean enabled) {
+        if (channel.config().isAutoRead() != enabled) {
+            channel.config().setAutoRead(enabled);
         }
     }
 
     @Override
     public void close() {
-        if (gone) {
+        if (outputClosed) {
             abort();
         } else {
-            outgoing.whenWritten(this::abort);
+            output.whenWritten(this::abort);
         }
     }
 
     @Override
     public String remoteAddress() {
-        return text(channel.remoteAddress());
+        return formatAddress(channel.remoteAddress());
     }
 
     @Override
     public String localAddress() {
-        return text(channel.localAddress());
+        return formatAddress(channel.localAddress());
     }
 
-    private static String text(@Nullable SocketAddress address) {
+    private static String formatAddress(@Nullable SocketAddress address) {
         return address == null ? "?" : address.toString().replaceFirst("^[^/]*/", "");
     }
 }

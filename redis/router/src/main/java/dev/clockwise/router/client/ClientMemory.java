@@ -1,80 +1,85 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.Memory;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.wire.resp.ReadBuffers;
 import java.util.function.LongSupplier;
 
-/** What the router holds for one client, and whether it may hold more. Used in the client's event loop. */
+/**
+ * Tracks the memory that the router uses for one client, and enforces its limit. Confined to the client's event loop.
+ */
 public final class ClientMemory {
-    private final Memory memory;
-    private final Memory.Account account;
+    private final MemoryBudget memory;
+    private final MemoryBudget.Account account;
     private final ReplySink sink;
     private final LongSupplier requestBytes;
-    /** Bytes of replies that wait for earlier replies, or for their other parts. */
-    private long early;
-    /** Bytes of unread messages that it shares with other clients. Another account counts them. */
-    private long shared;
-    /** Whether it is counted again when it has taken its replies. */
-    private boolean recounting;
+    /** Replies that are waiting for earlier replies or for their remaining parts. */
+    private long bufferedReplyBytes;
+    /** Pending Pub/Sub messages that are shared with other clients and charged to a separate account. */
+    private long sharedBytes;
+    /** Whether {@link #update} will run again once the pending output is written. */
+    private boolean updateScheduled;
 
     ClientMemory(FleetLoop loop, ReplySink sink, LongSupplier requestBytes, Runnable evict) {
         this.memory = loop.memory();
-        this.account = memory.open(loop.loop(), evict);
+        this.account = memory.open(loop.eventLoop(), evict);
         this.sink = sink;
         this.requestBytes = requestBytes;
     }
 
-    /** Updates the account to what the client holds now. */
-    public void count() {
-        account.hold(heldBytes());
-        if (!recounting && sink.unread() >= Memory.STEP) {
-            recounting = true;
-            sink.whenTaken(() -> {
-                recounting = false;
-                count();
+    /** Updates the account with the client's current usage. */
+    public void update() {
+        account.setUsage(heldBytes());
+        if (!updateScheduled && sink.pendingBytes() >= MemoryBudget.GRANULARITY_BYTES) {
+            updateScheduled = true;
+            sink.whenWritten(() -> {
+                updateScheduled = false;
+                update();
             });
         }
     }
 
-    /** About how many bytes the router holds for this client: requests, and replies that it has not taken. */
+    /** Returns the approximate size of the client's buffered requests and unwritten replies. */
     public long heldBytes() {
-        return requestBytes.getAsLong() + early + Math.max(0, sink.unread() - shared);
+        return requestBytes.getAsLong() + bufferedReplyBytes + Math.max(0, sink.pendingBytes() - sharedBytes);
     }
 
-    /** Whether it may hold so many bytes more, until the next count. */
+    /** Tries to reserve additional bytes until the next {@link #update}. */
     boolean reserve(long bytes) {
-        return account.tryHold(heldBytes() + bytes);
+        return account.trySetUsage(heldBytes() + bytes);
     }
 
-    /** Whether there is room for a reply of so many bytes. */
+    /** Tries to reserve memory for a reply. */
     boolean reserveReply(long bytes) {
-        return bytes < Memory.STEP || (bytes <= memory.largestReply() && reserve(bytes));
+        return bytes < MemoryBudget.GRANULARITY_BYTES || (bytes <= memory.maxReplyBytes() && reserve(bytes));
     }
 
-    /** The same, with room for one more reply on its way. Else a client would be evicted for its own next reply. */
-    boolean admit(int bytes) {
-        return bytes < Memory.STEP
-                || (heldBytes() + bytes + Pieces.READ <= memory.bound() - memory.largestReply() && reserveReply(bytes));
+    /**
+     * Like {@link #reserveReply}, but leaves space for one more incoming reply, which would otherwise get the client
+     * evicted.
+     */
+    boolean reserveReplyWithHeadroom(int bytes) {
+        return bytes < MemoryBudget.GRANULARITY_BYTES
+                || (heldBytes() + bytes + ReadBuffers.MAX_READ_BYTES <= memory.totalLimit() - memory.maxReplyBytes()
+                        && reserveReply(bytes));
     }
 
-    /** Whether one more reply of this size means that the client has asked for more than it takes. */
-    boolean isBacklog(int bytes) {
-        return bytes >= Memory.STEP && early + sink.unread() + bytes > memory.backlog();
+    /** Returns whether another reply of this size would put the client's unread replies over the backlog limit. */
+    boolean exceedsBacklog(int bytes) {
+        return bytes >= MemoryBudget.GRANULARITY_BYTES
+                && bufferedReplyBytes + sink.pendingBytes() + bytes > memory.backlogLimit();
     }
 
-    /** So many more bytes of replies wait; negative when they leave. */
-    void addEarly(long bytes) {
-        early += bytes;
+    void addBufferedReplyBytes(long delta) {
+        bufferedReplyBytes += delta;
     }
 
-    /** It shares so many more unread bytes with other clients; negative when it has taken them. */
-    public void share(long bytes) {
-        shared += bytes;
+    public void addSharedBytes(long delta) {
+        sharedBytes += delta;
     }
 
-    /** How many unread bytes it shares with other clients. */
+    /** Returns the size of the pending Pub/Sub messages that are shared with other clients. */
     public long sharedBytes() {
-        return shared;
+        return sharedBytes;
     }
 }

@@ -8,7 +8,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Function;
@@ -16,35 +16,44 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's connection, from its first byte to its end. It reads requests and gives them to a {@link Handler}. Used in its event loop. */
+/**
+ * The state of one client connection. Parses requests, passes them to a {@link Handler}, and writes the replies in
+ * request order. Confined to its event loop.
+ */
 public final class ClientSession {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
-    /** Carries out the requests of one session. */
+    /** Executes the requests of one session. */
     public interface Handler {
-        /** Serves a request and owns it. Returns false and leaves it alone if it must wait for all earlier replies. */
+        /**
+         * Executes a request and takes ownership of it. Returns false, without taking ownership, if the request must
+         * wait for all earlier replies.
+         */
         boolean serve(Request request);
 
-        /** How much memory it keeps for the client, in bytes. */
+        /** Returns the memory that the handler uses for this client. */
         long heldBytes();
 
-        /** Whether a command waits at a node for an element. */
+        /** Returns whether a blocking command is waiting on a node. */
         boolean isBlocked();
 
-        /** Whether messages may come at any time. */
-        boolean isListening();
+        /** Returns whether the client has Pub/Sub subscriptions. */
+        boolean isSubscribed();
 
-        /** Fewer commands are unanswered now. Replies may be leaving, so nothing may be served here. */
-        void progressed();
+        /**
+         * Called when the number of unanswered commands decreases. Must not execute commands, because replies may be
+         * being written.
+         */
+        void onRepliesCompleted();
 
-        /** The client is above its rate, and waits. */
-        void throttled();
+        /** Called when the client is paused by its rate limit. */
+        void onThrottled();
 
-        /** The client has closed its side. */
-        void inputEnded();
+        /** Called when the client half-closes the connection. */
+        void onInputClosed();
 
-        /** The client is gone. */
-        void closed();
+        /** Called when the session is closed. */
+        void onClosed();
     }
 
     private final FleetLoop loop;
@@ -56,23 +65,23 @@ public final class ClientSession {
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
-    /** A request that waits until all before it have their replies. */
-    private @Nullable Request waiting;
+    /** A request that must wait until all earlier requests have been answered. */
+    private @Nullable Request deferredRequest;
 
     private boolean serving;
-    private boolean inputEnded;
-    private boolean refused;
-    private boolean ending;
+    private boolean inputClosed;
+    private boolean rejected;
+    private boolean closing;
     private boolean closed;
 
-    /** A client that has just come. {@code rate} is the most requests a second, or 0 for any number. */
+    /** Creates a session. A {@code maxRequestsPerSecond} of 0 means no rate limit. */
     public ClientSession(
             FleetLoop loop,
             long id,
             ReplySink sink,
             Limits limits,
             boolean loginRequired,
-            int rate,
+            int maxRequestsPerSecond,
             Function<ClientSession, Handler> handler) {
         this.loop = loop;
         this.id = id;
@@ -80,88 +89,90 @@ public final class ClientSession {
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
         this.memory = new ClientMemory(loop, sink, this::requestBytes, this::evict);
         this.replies = new ReplyQueue(sink, memory);
-        this.flow = new FlowControl(loop, sink, replies, rate, this::serve);
+        this.flow = new FlowControl(loop, sink, replies, maxRequestsPerSecond, this::serveRequests);
         this.handler = handler.apply(this);
     }
 
-    /** Bytes of the client have arrived. The session owns them. */
-    public void received(ByteBuf bytes) {
+    /** Handles data from the client, taking ownership of the buffer. */
+    public void onData(ByteBuf bytes) {
         if (closed) {
             bytes.release();
             return;
         }
         requests.add(bytes);
-        serve();
+        serveRequests();
     }
 
-    /** Serves the requests that have arrived, as many as may be in flight. */
-    private void serve() {
+    /** Executes buffered requests until flow control pauses the client. */
+    private void serveRequests() {
         if (serving || closed) {
             return;
         }
         serving = true;
         try {
-            while (!isFull() && serveNext()) {
-                if (flow.served()) {
-                    handler.throttled();
+            while (!isPaused() && serveNext()) {
+                if (flow.onRequestServed()) {
+                    handler.onThrottled();
                 }
             }
         } finally {
             serving = false;
         }
         requests.compact();
-        memory.count();
+        memory.update();
         if (closed) {
             return;
         }
-        if (inputEnded && !isFull()) {
+        if (inputClosed && !isPaused()) {
             awaitReplies(); // a read may still be postponed
             if (inFlight() == 0) {
-                end();
+                closeGracefully();
             }
         }
-        // A blocked client that has left must take no element. Its end shows only behind all that it has sent.
-        sink.read(!isFull()
-                || (!ending
+        // Keep reading from a blocked client to detect EOF, so that a disconnected client does not consume an element.
+        sink.setReading(!isPaused()
+                || (!closing
                         && (flow.isStalled()
                                 || (isBlocked()
-                                        && requestBytes() < loop.memory().backlog()))));
+                                        && requestBytes() < loop.memory().backlogLimit()))));
     }
 
     private boolean serveNext() {
         Request request;
         try {
-            request = waiting != null ? waiting : requests.next();
-        } catch (ProtocolException breach) {
-            refuse("Protocol error: " + breach.getMessage());
+            request = deferredRequest != null ? deferredRequest : requests.next();
+        } catch (ProtocolException e) {
+            closeWithError("Protocol error: " + e.getMessage());
             return false;
         }
-        waiting = null;
+        deferredRequest = null;
         if (request == null) {
             return false;
         }
-        if (request.frame().readableBytes() > Pieces.READ) {
-            memory.count(); // from here on the connection to its node holds it
+        if (request.frame().readableBytes() > ReadBuffers.MAX_READ_BYTES) {
+            memory.update(); // from now on, the request is charged to the node connection
         }
         if (handler.serve(request)) {
             return true;
         }
-        waiting = request;
+        deferredRequest = request;
         awaitReplies();
         return false;
     }
 
-    private boolean isFull() {
-        return ending || closed || flow.isFull();
+    private boolean isPaused() {
+        return closing || closed || flow.isPaused();
     }
 
     private long requestBytes() {
         return closed
                 ? 0
-                : requests.bytes() + handler.heldBytes() + (waiting == null ? 0 : Pieces.weight(waiting.frame()));
+                : requests.bytes()
+                        + handler.heldBytes()
+                        + (deferredRequest == null ? 0 : ReadBuffers.retainedBytes(deferredRequest.frame()));
     }
 
-    /** The place of the next reply. */
+    /** Reserves the next position in the reply queue. */
     public PendingReply nextReply() {
         PendingReply pending = new PendingReply(this);
         replies.add(pending);
@@ -170,21 +181,24 @@ public final class ClientSession {
 
     /** Returns the shared connection to a node for this client's protocol. */
     public NodeConnection connection(Node node) {
-        return loop.to(node, protocol);
+        return loop.connectionTo(node, protocol);
     }
 
-    /** Sends a call for this client. If the node does not take it at once, no more requests are read until it does. */
+    /** Sends a call for this client, and pauses the client while the node connection is not writable. */
     public void send(NodeConnection connection, Call call) {
         connection.send(call);
-        flow.sent(connection);
+        flow.onSent(connection);
     }
 
-    /** Serves no more requests until all so far have their replies. */
+    /** Pauses the client until all its in-flight requests have been answered. */
     public void awaitReplies() {
         flow.awaitReplies();
     }
 
-    /** Whether the reads in flight may bring more than fits. Then only reads should follow, so that all can be postponed. */
+    /**
+     * Returns whether the replies to in-flight reads may exceed the memory limit. If so, no write may follow them,
+     * because it would prevent postponing them.
+     */
     public boolean expectsLargeReplies() {
         return flow.expectsLargeReplies();
     }
@@ -194,61 +208,65 @@ public final class ClientSession {
     }
 
     /**
-     * The reply, or an error in its place if there is no room for it; null if it is dropped. A client that has asked for more
-     * than it takes must wait, but the connection to the node cannot, because others share it. So this reply and all behind
-     * it are dropped, and their requests are served again later. They must all be reads.
+     * Applies the memory limit to a reply.
+     *
+     * <p>A shared node connection cannot be paused for one slow client. If the client's backlog is too large, and this
+     * and all later requests are reads, their replies are dropped and the requests are postponed: they are executed
+     * again later.
+     *
+     * @return the reply, an error if the reply does not fit in memory, or null if it was dropped
      */
     @Nullable
-    ByteBuf admit(PendingReply pending, ByteBuf reply) {
+    ByteBuf admitReply(PendingReply pending, ByteBuf reply) {
         int bytes = reply.readableBytes();
         if (pending.isDropped()) {
             reply.release();
             return null;
         }
-        if (memory.isBacklog(bytes)
+        if (memory.exceedsBacklog(bytes)
                 && !(isNext(pending) && sink.isWritable())
-                && !ending
+                && !closing
                 && pending.onlyReadsFromHere()) {
             postpone(pending, bytes);
             reply.release();
             return null;
         }
-        if (memory.admit(bytes)) {
+        if (memory.reserveReplyWithHeadroom(bytes)) {
             return reply;
         }
         reply.release();
-        return error(loop.memory().replyRefusal());
+        return error(loop.memory().replyTooLargeError());
     }
 
     private void postpone(PendingReply pending, int bytes) {
-        if (waiting != null) {
-            requests.putBack(waiting.frame());
-            waiting = null;
+        if (deferredRequest != null) {
+            requests.putBack(deferredRequest.frame());
+            deferredRequest = null;
         }
         requests.putBack(pending.requestsFromHere());
         replies.dropFrom(pending);
-        flow.replied(bytes, false);
+        flow.onReply(bytes, false);
         awaitReplies();
-        handler.progressed();
-        memory.count();
+        handler.onRepliesCompleted();
+        memory.update();
     }
 
-    /** A reply is complete. The node's reply had so many bytes. */
+    /** Queues a completed reply. {@code bytes} is the size of the node's original reply. */
     void complete(PendingReply pending, ByteBuf reply, int bytes) {
-        boolean wasFull = isFull();
+        boolean wasPaused = isPaused();
         boolean pipelinedRead = pending.mayBePostponed();
         replies.complete(pending, reply);
-        flow.replied(bytes, pipelinedRead);
-        handler.progressed();
-        if (ending && inFlight() == 0) {
+        flow.onReply(bytes, pipelinedRead);
+        handler.onRepliesCompleted();
+        if (closing && inFlight() == 0) {
             finish();
-        } else if (wasFull && !isFull()) {
-            loop.loop().execute(this::serve);
+        } else if (wasPaused && !isPaused()) {
+            loop.eventLoop().execute(this::serveRequests);
         }
-        memory.count();
+        memory.update();
     }
 
-    /** Whether it may hold so many bytes more. If not, it is closed. */
+    /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
     public boolean reserveOrEvict(long bytes) {
         if (!memory.reserve(bytes)) {
             evict();
@@ -256,129 +274,132 @@ public final class ClientSession {
         return !closed;
     }
 
-    /** Closes a client that holds too much. It gets the reason, unless its unread replies are the burden. */
+    /**
+     * Disconnects a client that uses too much memory. Sends it an error first, unless most of that memory is replies it
+     * has not read.
+     */
     public void evict() {
         long held = memory.heldBytes() + memory.sharedBytes();
-        String why = "holds " + held + " bytes, and the router has no more room (one client may hold "
-                + loop.memory().share() + ", all together " + loop.memory().bound() + ")";
-        LOG.warn("client {} at {} is closed: it {}", id, sink.remoteAddress(), why);
-        boolean reported = !closed && sink.unread() <= held / 2;
+        String reason = "is using " + held + " bytes, and the router is out of buffer memory (the limits are "
+                + loop.memory().accountLimit() + " per client and "
+                + loop.memory().totalLimit() + " in total)";
+        LOG.warn("disconnecting client {} at {}: it {}", id, sink.remoteAddress(), reason);
+        boolean sendError = !closed && sink.pendingBytes() <= held / 2;
         Failure.Kind kind = inFlight() == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
-        if (reported) {
-            sink.reply(error(kind.code() + " this client " + why
-                    + ": it is closed; send less before you read the replies, or raise -Xmx"));
-            sink.linger();
+        if (sendError) {
+            sink.reply(error(kind.code() + " this client " + reason
+                    + ": closing the connection; use shorter pipelines, or raise -Xmx"));
+            sink.closeLingering();
         } else {
             sink.abort();
         }
     }
 
-    /** The client has stopped taking replies. */
-    void paused() {
-        flow.paused(this::isClosed);
+    /** Called when the client's socket stops being writable. */
+    void onUnwritable() {
+        flow.onUnwritable(this::isClosed);
     }
 
-    /** The client takes replies again. */
+    /** Resumes serving after the client's socket has become writable again. */
     public void resume() {
         flow.resume();
     }
 
-    /** The client has closed its side. All its whole requests are still served, and then the session ends. */
-    void inputEnded() {
-        handler.inputEnded();
-        inputEnded = true;
-        serve();
+    /** Called on EOF. Complete requests are still executed before the session closes. */
+    void onInputClosed() {
+        handler.onInputClosed();
+        inputClosed = true;
+        serveRequests();
     }
 
-    /** Reads no more requests, and closes when those that were read have their replies. */
-    public void end() {
-        ending = true;
-        sink.read(false);
+    /** Stops reading requests, and closes once the in-flight requests have been answered. */
+    public void closeGracefully() {
+        closing = true;
+        sink.setReading(false);
         if (inFlight() == 0) {
             finish();
         }
     }
 
-    /** Like {@link #end}, from any thread. */
+    /** Like {@link #closeGracefully}, but may be called from any thread. */
     public void drain() {
-        loop.loop().execute(() -> {
+        loop.eventLoop().execute(() -> {
             if (!closed) {
-                end();
+                closeGracefully();
             }
         });
     }
 
-    /** Ends with an error for the client's own mistake, after the replies that it waits for. */
-    public void refuse(String error) {
-        refused = true;
+    /** Sends an error after the pending replies, and then closes the session. */
+    public void closeWithError(String error) {
+        rejected = true;
         nextReply().error("ERR " + error);
-        end();
+        closeGracefully();
     }
 
     private void finish() {
-        loop.loop().execute(() -> {
-            if (!closed && refused) {
+        loop.eventLoop().execute(() -> {
+            if (!closed && rejected) {
                 close();
-                sink.linger();
+                sink.closeLingering();
             } else if (!closed) {
                 sink.close();
             }
         });
     }
 
-    /** The client is gone: requests without a reply get none. Does nothing the second time. */
+    /** Closes the session immediately and drops pending replies. This method is idempotent. */
     public void close() {
         if (closed) {
             return;
         }
         closed = true;
-        handler.closed();
-        if (waiting != null) {
-            waiting.release();
-            waiting = null;
+        handler.onClosed();
+        if (deferredRequest != null) {
+            deferredRequest.release();
+            deferredRequest = null;
         }
         requests.close();
         replies.clear();
-        memory.count();
+        memory.update();
     }
 
-    /** An error as a reply. */
+    /** Encodes an error reply. */
     public ByteBuf error(String text) {
         return protocol.write(out -> out.error(text));
     }
 
-    /** What the client speaks. */
+    /** Returns the client's protocol version. */
     public RedisProtocol protocol() {
         return protocol;
     }
 
-    /** The client speaks this from now on. */
-    public void protocol(RedisProtocol spoken) {
-        protocol = spoken;
+    /** Switches the client's protocol version. */
+    public void protocol(RedisProtocol newProtocol) {
+        protocol = newProtocol;
     }
 
-    /** Its requests. */
     public RequestBuffer requests() {
         return requests;
     }
 
-    /** Whether a part of a request has come, and the router waits for the rest. */
-    public boolean awaitsRest() {
-        return !isFull() && requests.isAmidRequest();
+    /** Returns whether the router is waiting for the rest of a partially received request. */
+    public boolean hasPartialRequest() {
+        return !isPaused() && requests.hasPartialRequest();
     }
 
-    /** The number of this client, which no other has. */
+    /** Returns the client id, which is unique within this router. */
     public long id() {
         return id;
     }
 
-    /** How many replies have not left. */
+    /** Returns the number of requests whose replies have not been passed to the sink. */
     public int inFlight() {
         return replies.size();
     }
 
-    /** How many of those are not complete. */
+    /** Returns the number of in-flight requests whose replies are not complete. */
     public int unanswered() {
         return replies.unanswered();
     }
@@ -387,37 +408,34 @@ public final class ClientSession {
         return handler.isBlocked();
     }
 
-    /** Whether it listens to channels or patterns. */
-    public boolean isListening() {
-        return handler.isListening();
+    /** Returns whether the client has Pub/Sub subscriptions. */
+    public boolean isSubscribed() {
+        return handler.isSubscribed();
     }
 
-    /** Whether the client has closed its side. It may still read, or it may be gone. */
-    public boolean hasInputEnded() {
-        return inputEnded;
+    /** Returns whether the client has half-closed the connection. It may still be reading replies. */
+    public boolean isInputClosed() {
+        return inputClosed;
     }
 
-    /** Whether the client is gone, or gets no more than the replies that it waits for. */
-    public boolean isEnding() {
-        return ending || closed;
+    /** Returns whether the session is closed or is only writing its remaining replies. */
+    public boolean isClosing() {
+        return closing || closed;
     }
 
-    /** Whether the client is gone. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** What the router holds for it. */
     public ClientMemory memory() {
         return memory;
     }
 
-    /** The nodes, as this client's event loop reaches them. */
+    /** Returns the node connections and routing state of this client's event loop. */
     public FleetLoop loop() {
         return loop;
     }
 
-    /** Where its replies go. */
     public ReplySink sink() {
         return sink;
     }

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backpressure for one client. No request is served while its {@link Window} is full, while it does not take its replies,
- * while a node does not take its requests, or while it is above its rate. Used in the client's event loop.
+ * Backpressure for one client. Requests are paused while the client's {@link InFlightWindow} is full, its socket or a
+ * node connection is not writable, or it exceeds its rate limit. Confined to the client's event loop.
  */
 final class FlowControl {
     private static final long STALL_NANOS = 1_000_000_000;
@@ -15,64 +15,71 @@ final class FlowControl {
     private final FleetLoop loop;
     private final ReplySink sink;
     private final ReplyQueue replies;
-    private final Runnable serve;
-    private final Window window = new Window();
-    private final @Nullable RateLimiter rate;
-    /** Whether a read in a pipeline was answered. Before that, its replies may have any size. */
+    private final Runnable onResume;
+    private final InFlightWindow window = new InFlightWindow();
+    private final @Nullable ClientRateLimiter rateLimiter;
+    /** Whether a pipelined read has been answered. Until then, replies are assumed to have the maximum size. */
     private boolean sizesKnown;
-    /** When it last began to take replies again, in nanoseconds. */
-    private long resumedAt;
+    /** When the client's socket last became writable. */
+    private long resumedAtNanos;
 
-    private boolean watchingStall;
+    private boolean stallCheckScheduled;
     private boolean stalled;
-    private boolean resting;
-    private boolean nodeIsFull;
+    private boolean rateLimited;
+    private boolean nodeUnwritable;
     /** Whether the next request must wait until all earlier ones have their replies. */
     private boolean barrier;
 
-    /** {@code rate} is the most requests a second, or 0 for any number. {@code serve} runs when serving may go on. */
-    FlowControl(FleetLoop loop, ReplySink sink, ReplyQueue replies, int rate, Runnable serve) {
+    /**
+     * Creates flow control for a client. A {@code maxRequestsPerSecond} of 0 means no limit. {@code onResume} runs when
+     * a pause ends.
+     */
+    FlowControl(FleetLoop loop, ReplySink sink, ReplyQueue replies, int maxRequestsPerSecond, Runnable onResume) {
         this.loop = loop;
         this.sink = sink;
         this.replies = replies;
-        this.serve = serve;
-        this.rate = rate == 0 ? null : new RateLimiter(rate, loop.nanoTime());
+        this.onResume = onResume;
+        this.rateLimiter =
+                maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
 
-    boolean isFull() {
-        return resting || barrier || nodeIsFull || replies.size() >= window.size() || !sink.isWritable();
+    boolean isPaused() {
+        return rateLimited || barrier || nodeUnwritable || replies.size() >= window.size() || !sink.isWritable();
     }
 
-    /** Some clients send everything before they read. So reading goes on when one has taken no replies for a second. */
+    /**
+     * Returns whether the client has not read for a second. Some clients send a whole pipeline before reading, so the
+     * router must keep reading to avoid a deadlock.
+     */
     boolean isStalled() {
         return stalled;
     }
 
-    /** A request was served. Returns whether the client must rest for its rate now. */
-    boolean served() {
-        long nanos = rate == null ? 0 : rate.spend(loop.nanoTime());
+    /** Charges a request to the rate limit, and returns whether the client is now paused. */
+    boolean onRequestServed() {
+        long nanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
         if (nanos > 0) {
-            resting = true;
-            loop.after(nanos, () -> {
-                resting = false;
-                serve.run();
+            rateLimited = true;
+            loop.schedule(nanos, () -> {
+                rateLimited = false;
+                onResume.run();
             });
         }
         return nanos > 0;
     }
 
-    void sent(NodeConnection connection) {
-        if (!nodeIsFull && !connection.isWritable()) {
-            nodeIsFull = true;
+    void onSent(NodeConnection connection) {
+        if (!nodeUnwritable && !connection.isWritable()) {
+            nodeUnwritable = true;
             connection.whenWritable(() -> {
-                nodeIsFull = false;
-                loop.loop().execute(serve);
+                nodeUnwritable = false;
+                loop.eventLoop().execute(onResume);
             });
         }
     }
 
-    void replied(int bytes, boolean pipelinedRead) {
-        window.replied(bytes);
+    void onReply(int bytes, boolean pipelinedRead) {
+        window.onReply(bytes);
         sizesKnown |= pipelinedRead;
         barrier &= replies.size() > 0;
     }
@@ -82,32 +89,33 @@ final class FlowControl {
     }
 
     boolean expectsLargeReplies() {
-        long each = sizesKnown ? window.largest() : loop.memory().largestValue();
+        long bytesPerReply =
+                sizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
         return replies.endsWithRead()
-                && 3 * each * replies.size() > loop.memory().bound();
+                && 3 * bytesPerReply * replies.size() > loop.memory().totalLimit();
     }
 
-    /** The client has stopped taking replies. */
-    void paused(BooleanSupplier isClosed) {
-        if (stalled || watchingStall) {
+    /** Starts the stall timer when the client's socket stops being writable. */
+    void onUnwritable(BooleanSupplier isClosed) {
+        if (stalled || stallCheckScheduled) {
             return;
         }
-        watchingStall = true;
-        long before = resumedAt;
-        loop.after(STALL_NANOS, () -> {
-            watchingStall = false;
+        stallCheckScheduled = true;
+        long before = resumedAtNanos;
+        loop.schedule(STALL_NANOS, () -> {
+            stallCheckScheduled = false;
             if (!isClosed.getAsBoolean() && !sink.isWritable()) {
-                stalled = resumedAt == before;
-                paused(isClosed);
-                serve.run();
+                stalled = resumedAtNanos == before;
+                onUnwritable(isClosed);
+                onResume.run();
             }
         });
     }
 
-    /** The client takes replies again. */
+    /** Called when the client's socket is writable again. */
     void resume() {
         stalled = false;
-        resumedAt = loop.nanoTime();
-        serve.run();
+        resumedAtNanos = loop.nanoTime();
+        onResume.run();
     }
 }

@@ -3,15 +3,15 @@ package dev.clockwise.router.client;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replies of several nodes, which become the client's one when all are there, and count as held for it until then. Used
- * in one event loop.
+ * Collects the replies of several nodes and merges them into one client reply. The parts count toward the client's
+ * memory limit until then. Confined to one event loop.
  */
 public final class JoinedReply {
 
@@ -20,15 +20,14 @@ public final class JoinedReply {
     private final ByteBuf[] replies;
     private int missing;
     private boolean cancelled;
-    /** Bytes of the replies that are there. */
-    private long held;
+    private long bufferedBytes;
     /** Replaces the reply, if follow-up work has failed. */
     private @Nullable String error;
 
     /**
-     * A reply of so many parts.
+     * Creates a reply of {@code count} parts.
      *
-     * @param join makes one new reply of the parts, and leaves them as they are
+     * @param join merges the parts into a new buffer without modifying them
      */
     public JoinedReply(PendingReply pending, Function<ByteBuf[], ByteBuf> join, int count) {
         this.pending = pending;
@@ -38,52 +37,52 @@ public final class JoinedReply {
         pending.whenDropped(this::release);
     }
 
-    /**
-     * A call for the reply of this number.
-     *
-     * @param frame its bytes, which it owns
-     */
-    public Call call(int number, ByteBuf frame, boolean repeatable) {
+    /** Returns the call whose reply becomes the part at {@code index}. The call takes ownership of the frame. */
+    public Call call(int index, ByteBuf frame, boolean repeatable) {
         return new RelayedCall(pending, frame, repeatable) {
 
             @Override
-            protected void answered(ByteBuf reply) {
-                put(number, reply);
+            protected void onReply(ByteBuf reply) {
+                put(index, reply);
             }
 
             @Override
-            protected void failed(Failure failure) {
-                put(number, pending.session().error(failure.error()));
+            protected void onFailure(Failure failure) {
+                put(index, pending.session().error(failure.error()));
             }
         };
     }
 
-    /** The reply also waits for this work. If it fails, its error is the reply. Call it before the last part is sent. */
+    /**
+     * Delays the reply until {@code work} completes; if that fails, its error becomes the reply. Must be called before
+     * the last part is sent.
+     */
     public void waitFor(CompletionStage<?> work) {
         missing++;
-        CompletionStage<?> unused = work.whenComplete((done, problem) -> {
-            error = problem == null ? error : NodeClient.Failed.of(problem).error();
-            arrived();
+        CompletionStage<?> unused = work.whenComplete((done, cause) -> {
+            error = cause == null ? error : NodeClient.CommandFailure.of(cause).error();
+            onPartDone();
         });
     }
 
-    /** The reply of this number, which this owns from now on. */
-    public void put(int number, ByteBuf reply) {
+    /** Sets the part at {@code index}, taking ownership of the buffer. */
+    public void put(int index, ByteBuf reply) {
         if (cancelled) {
             reply.release();
             return;
         }
         ClientSession session = pending.session();
-        ByteBuf admitted = session.admit(pending, reply);
+        ByteBuf admitted = session.admitReply(pending, reply);
         if (admitted != null) {
-            // The parts of the largest reply must leave room for their copy.
-            ByteBuf kept = Pieces.tight(admitted, session.loop().memory().backlog() / replies.length);
-            replies[number] = kept;
-            held += Pieces.weight(kept);
-            session.memory().addEarly(Pieces.weight(kept));
-            session.memory().count();
+            // Compact the part, so that even the largest reply leaves enough memory for the merged copy.
+            ByteBuf compacted =
+                    ReadBuffers.compact(admitted, session.loop().memory().backlogLimit() / replies.length);
+            replies[index] = compacted;
+            bufferedBytes += ReadBuffers.retainedBytes(compacted);
+            session.memory().addBufferedReplyBytes(ReadBuffers.retainedBytes(compacted));
+            session.memory().update();
         }
-        arrived();
+        onPartDone();
     }
 
     /** Discards all parts, including those that arrive later. The caller must complete the client's reply. */
@@ -97,20 +96,20 @@ public final class JoinedReply {
         return cancelled;
     }
 
-    private void arrived() {
+    private void onPartDone() {
         if (--missing > 0 || pending.isDropped()) {
             return;
         }
         ClientSession session = pending.session();
         // Joining copies the parts.
-        long copy = 0;
+        long copyBytes = 0;
         for (ByteBuf part : replies) {
-            copy += part.readableBytes();
+            copyBytes += part.readableBytes();
         }
-        String refusal = error != null || session.memory().reserveReply(copy)
+        String refusal = error != null || session.memory().reserveReply(copyBytes)
                 ? error
-                : session.loop().memory().replyRefusal();
-        uncount();
+                : session.loop().memory().replyTooLargeError();
+        releaseReservation();
         try {
             pending.complete(() -> refusal == null ? join.apply(replies) : session.error(refusal));
         } finally {
@@ -118,13 +117,13 @@ public final class JoinedReply {
         }
     }
 
-    private void uncount() {
-        pending.session().memory().addEarly(-held);
-        held = 0;
+    private void releaseReservation() {
+        pending.session().memory().addBufferedReplyBytes(-bufferedBytes);
+        bufferedBytes = 0;
     }
 
     private void release() {
-        uncount();
+        releaseReservation();
         for (int i = 0; i < replies.length; i++) {
             if (replies[i] != null) {
                 replies[i].release();

@@ -4,24 +4,24 @@ import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import io.netty.buffer.ByteBuf;
 
-/** A call whose reply is the client's, as it is. */
+/** A call whose reply is relayed to the client unchanged. */
 public class RelayedCall extends Call {
 
     private final PendingReply pending;
 
-    /** A call that owns its frame. Only a read is repeatable. */
+    /** Creates a call that takes ownership of the frame. Only reads may be {@code repeatable}. */
     public RelayedCall(PendingReply pending, ByteBuf frame, boolean repeatable) {
         super(frame, repeatable);
         this.pending = pending;
     }
 
     @Override
-    protected void answered(ByteBuf reply) {
+    protected void onReply(ByteBuf reply) {
         pending.complete(reply);
     }
 
     @Override
-    protected void failed(Failure failure) {
+    protected void onFailure(Failure failure) {
         pending.error(failure.error());
     }
 

@@ -1,14 +1,17 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a reply from its client until other work has ended, such as the copies of a write. Used in one event loop. */
+/**
+ * Withholds a reply from the client until other work has finished, such as replicating the write. Confined to one event
+ * loop.
+ */
 public final class ReplyGate {
 
     private final PendingReply pending;
-    private @Nullable ByteBuf kept;
+    private @Nullable ByteBuf heldReply;
     private @Nullable String error;
     private boolean open;
 
@@ -16,7 +19,7 @@ public final class ReplyGate {
         this.pending = pending;
     }
 
-    /** Lets the reply leave, now or when it comes. An error takes its place. */
+    /** Releases the reply, now or when it arrives. A non-null {@code failure} replaces the reply. */
     public void open(@Nullable String failure) {
         open = true;
         error = failure;
@@ -26,12 +29,12 @@ public final class ReplyGate {
         }
     }
 
-    /** Takes a reply. Returns what may leave now; null if it must wait. */
+    /** Takes ownership of a reply. Returns the buffer to send now, or null if the gate is closed. */
     @Nullable
     ByteBuf pass(ByteBuf reply) {
         if (!open) {
-            kept = Pieces.tight(reply);
-            pending.session().memory().addEarly(Pieces.weight(kept));
+            heldReply = ReadBuffers.compact(reply);
+            pending.session().memory().addBufferedReplyBytes(ReadBuffers.retainedBytes(heldReply));
             return null;
         }
         if (error == null) {
@@ -41,7 +44,7 @@ public final class ReplyGate {
         return pending.session().error(error);
     }
 
-    /** Nobody takes the reply. */
+    /** Discards the held reply. */
     void discard() {
         ByteBuf reply = take();
         if (reply != null) {
@@ -50,10 +53,10 @@ public final class ReplyGate {
     }
 
     private @Nullable ByteBuf take() {
-        ByteBuf reply = kept;
+        ByteBuf reply = heldReply;
         if (reply != null) {
-            kept = null;
-            pending.session().memory().addEarly(-Pieces.weight(reply));
+            heldReply = null;
+            pending.session().memory().addBufferedReplyBytes(-ReadBuffers.retainedBytes(reply));
         }
         return reply;
     }

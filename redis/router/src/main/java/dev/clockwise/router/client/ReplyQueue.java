@@ -1,10 +1,13 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** The replies of one client. They leave in the order of its requests, whichever nodes they come from. Used in its event loop. */
+/**
+ * Writes a client's replies in request order, regardless of the order in which the nodes respond. Confined to the
+ * client's event loop.
+ */
 final class ReplyQueue {
     private final ReplySink sink;
     private final ClientMemory memory;
@@ -18,12 +21,12 @@ final class ReplyQueue {
         this.memory = memory;
     }
 
-    /** How many replies have not left. */
+    /** Returns the number of replies that have not been written. */
     int size() {
         return size;
     }
 
-    /** How many of them are not complete. */
+    /** Returns the number of replies that are not complete. */
     int unanswered() {
         return unanswered;
     }
@@ -47,35 +50,38 @@ final class ReplyQueue {
         unanswered++;
     }
 
-    /** Takes a reply. If it is the first, it leaves, with all complete ones behind it. */
+    /**
+     * Completes a reply. If it is at the head of the queue, writes it together with the completed replies that follow
+     * it.
+     */
     void complete(PendingReply pending, ByteBuf reply) {
         unanswered--;
         if (pending != first) {
-            pending.reply = Pieces.tight(reply);
-            memory.addEarly(Pieces.weight(pending.reply));
+            pending.reply = ReadBuffers.compact(reply);
+            memory.addBufferedReplyBytes(ReadBuffers.retainedBytes(pending.reply));
             return;
         }
-        ByteBuf leaving = reply;
-        for (PendingReply head = pending; head != null && leaving != null; head = first) {
+        ByteBuf ready = reply;
+        for (PendingReply head = pending; head != null && ready != null; head = first) {
             first = head.next;
             last = first == null ? null : last;
             size--;
             head.releaseRequest();
-            sink.reply(leaving);
-            leaving = first == null ? null : takeEarly(first);
+            sink.reply(ready);
+            ready = first == null ? null : takeBuffered(first);
         }
     }
 
-    private @Nullable ByteBuf takeEarly(PendingReply pending) {
+    private @Nullable ByteBuf takeBuffered(PendingReply pending) {
         ByteBuf reply = pending.reply;
         if (reply != null) {
             pending.reply = null;
-            memory.addEarly(-Pieces.weight(reply));
+            memory.addBufferedReplyBytes(-ReadBuffers.retainedBytes(reply));
         }
         return reply;
     }
 
-    /** Drops a reply and all behind it. */
+    /** Drops a reply and all later ones. */
     void dropFrom(@Nullable PendingReply pending) {
         last = null;
         for (PendingReply kept = first; kept != null && kept != pending; kept = kept.next) {
@@ -87,7 +93,7 @@ final class ReplyQueue {
             last.next = null;
         }
         for (PendingReply dropped = pending; dropped != null; dropped = dropped.next) {
-            ByteBuf reply = takeEarly(dropped);
+            ByteBuf reply = takeBuffered(dropped);
             if (reply == null) {
                 unanswered--;
             } else {

@@ -2,52 +2,55 @@ package dev.clockwise.router.client;
 
 import io.netty.buffer.ByteBuf;
 
-/** Takes the replies of one client's session, and reports what is known of that client. Used in the session's event loop. */
+/** The transport side of a client session, to which replies are written. Confined to the session's event loop. */
 public interface ReplySink {
 
-    /** A whole reply, which the sink owns: the next in the order of the client's requests. */
+    /** Writes the next complete reply, taking ownership of the buffer. */
     void reply(ByteBuf reply);
 
-    /** A message of a channel that the client listens to, which the sink owns: no reply, but never within one. */
+    /** Writes a Pub/Sub message between replies, taking ownership of the buffer. */
     default void message(ByteBuf message) {
         message.release();
     }
 
-    /** Whether a large message waits for the client as it is, without a copy. */
-    default boolean sharesBytes() {
+    /** Returns whether large messages are queued without being copied. */
+    default boolean isZeroCopy() {
         return false;
     }
 
-    /** About how many bytes the client was given and has not taken. */
-    default long unread() {
+    /** Returns the approximate number of bytes that have not been written to the client yet. */
+    default long pendingBytes() {
         return 0;
     }
 
-    /** Runs something when the client has taken what is unread now, or is gone. */
-    default void whenTaken(Runnable then) {}
+    /** Runs a callback once the currently pending bytes are written or the client disconnects. */
+    default void whenWritten(Runnable callback) {}
 
-    /** Like {@link #close}, for a client that may still be sending. It must get to read its last reply. */
-    default void linger() {
+    /** Like {@link #close}, but ensures that a client which is still sending can read its last reply. */
+    default void closeLingering() {
         close();
     }
 
-    /** Whether the client takes what it is given. When it does again, {@link ClientSession#resume} is to be called. */
+    /**
+     * Returns whether the sink can accept more output. The sink must call {@link ClientSession#resume} when it becomes
+     * writable again.
+     */
     boolean isWritable();
 
-    /** Whether more of the client's bytes are wanted. May be called with the same value again. */
-    void read(boolean wanted);
+    /** Enables or disables reading from the client. This method is idempotent. */
+    void setReading(boolean enabled);
 
-    /** The client is to be left once it has taken what it was given. */
+    /** Closes the connection after the pending output is written. */
     void close();
 
-    /** The client is to be left at once: what it has not taken is lost. */
+    /** Closes the connection immediately and discards pending output. */
     default void abort() {
         close();
     }
 
-    /** Where the client is, for people. */
+    /** Returns the client's address for display. */
     String remoteAddress();
 
-    /** Where the client came to, for people. */
+    /** Returns the address that the client connected to, for display. */
     String localAddress();
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.wire.Limits;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
@@ -11,11 +11,11 @@ import java.util.ArrayDeque;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of a client, read from its bytes: only small ones before it has logged in. Used in its event loop. */
+/** Buffers a client's input and parses it into requests. Confined to the client's event loop. */
 public final class RequestBuffer {
 
-    /** What a client may send that has not logged in, as in Redis: 16 KiB, and 10 arguments. */
-    private static final Limits STRANGER = new Limits(16 << 10, 10, 16 << 10);
+    /** As in Redis, requests are limited to 16 KiB and 10 arguments before authentication. */
+    private static final Limits UNAUTHENTICATED_LIMITS = new Limits(16 << 10, 10, 16 << 10);
 
     private final boolean loginRequired;
     private final Limits limits;
@@ -23,118 +23,127 @@ public final class RequestBuffer {
     private boolean loggedIn;
     private RequestReader reader;
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
-    private long requests;
+    private long requestCount;
 
-    /** What came behind {@link #unread}. It is joined only when needed, so a long pipeline is never one buffer. */
-    private final ArrayDeque<ByteBuf> later = new ArrayDeque<>(1);
+    /**
+     * Buffers received after {@link #unread}. They are merged on demand, so a long pipeline never becomes one large
+     * buffer.
+     */
+    private final ArrayDeque<ByteBuf> queued = new ArrayDeque<>(1);
 
-    private long laterBytes;
-    private final LongPredicate room;
+    private long queuedBytes;
+    private final LongPredicate reserveMemory;
 
-    /** {@code room} is asked before so many more bytes are taken. If it refuses, it closes this. */
-    RequestBuffer(boolean loginRequired, Limits limits, LongPredicate room) {
-        this.room = room;
+    /**
+     * Creates a buffer. {@code reserveMemory} is called before the buffer grows, and must close it if it returns false.
+     */
+    RequestBuffer(boolean loginRequired, Limits limits, LongPredicate reserveMemory) {
+        this.reserveMemory = reserveMemory;
         this.loginRequired = loginRequired;
         this.limits = limits;
 
         this.loggedIn = !loginRequired;
-        this.reader = reader();
+        this.reader = newReader();
     }
 
-    private RequestReader reader() {
+    private RequestReader newReader() {
         return new RequestReader(
-                loggedIn ? limits : STRANGER.withFrameBytes(Math.min(STRANGER.frameBytes(), limits.frameBytes())));
+                loggedIn
+                        ? limits
+                        : UNAUTHENTICATED_LIMITS.withFrameBytes(
+                                Math.min(UNAUTHENTICATED_LIMITS.frameBytes(), limits.frameBytes())));
     }
 
-    /** Bytes have arrived, which this owns. */
+    /** Appends received data, taking ownership of the buffer. */
     void add(ByteBuf bytes) {
-        ByteBuf last = later.peekLast();
+        ByteBuf last = queued.peekLast();
         if (last == null && !unread.isReadable()) {
             unread.release();
             unread = bytes;
         } else if (last != null && last.isWritable(bytes.readableBytes())) {
             last.writeBytes(bytes);
             bytes.release();
-        } else if (last == null || room.test(bytes.capacity())) {
-            later.add(Pieces.roomy(bytes));
-            laterBytes += later.getLast().capacity();
+        } else if (last == null || reserveMemory.test(bytes.capacity())) {
+            queued.add(ReadBuffers.copyIfSmall(bytes));
+            queuedBytes += queued.getLast().capacity();
         } else {
             bytes.release();
         }
     }
 
-    /** Puts whole requests back before all others, and owns them. */
+    /** Pushes complete requests back to the front, taking ownership of the buffer. */
     void putBack(ByteBuf frames) {
-        later.addFirst(unread);
-        laterBytes += unread.capacity();
+        queued.addFirst(unread);
+        queuedBytes += unread.capacity();
         unread = frames;
-        reader = reader();
+        reader = newReader();
     }
 
-    /** The next request; null where it has not arrived whole. */
+    /** Returns the next request, or null if it has not fully arrived. */
     @Nullable
     Request next() {
         Request request = reader.read(unread);
-        while (request == null && !later.isEmpty()) {
-            // A client gets memory for what it has sent, not for what it announces.
-            int aim = Pieces.aim(unread, Math.min(reader.expected(), 2L * unread.readableBytes()), limits.frameBytes());
-            int growth = Pieces.growth(unread, later.getFirst(), aim);
-            if (growth > 0 && !room.test(growth)) {
+        while (request == null && !queued.isEmpty()) {
+            // Grow in proportion to the bytes received, not to the length that the client declares.
+            int targetCapacity = ReadBuffers.targetCapacity(
+                    unread, Math.min(reader.minFrameBytes(), 2L * unread.readableBytes()), limits.frameBytes());
+            int growth = ReadBuffers.allocationSize(unread, queued.getFirst(), targetCapacity);
+            if (growth > 0 && !reserveMemory.test(growth)) {
                 return null;
             }
-            laterBytes -= later.getFirst().capacity();
-            unread = Pieces.join(ByteBufAllocator.DEFAULT, unread, later.removeFirst(), aim);
+            queuedBytes -= queued.getFirst().capacity();
+            unread = ReadBuffers.join(ByteBufAllocator.DEFAULT, unread, queued.removeFirst(), targetCapacity);
             request = reader.read(unread);
         }
         if (request != null) {
-            requests++;
+            requestCount++;
         }
-        if (request != null && request.frame().readableBytes() > Pieces.READ) {
+        if (request != null && request.frame().readableBytes() > ReadBuffers.MAX_READ_BYTES) {
             compact();
         }
         return request;
     }
 
-    /** Frees what was read. Call it when no more requests are taken for now. */
+    /** Frees consumed bytes. Call this after each batch of requests. */
     void compact() {
-        unread = Pieces.rest(unread);
+        unread = ReadBuffers.keepUnread(unread);
     }
 
-    /** How much memory it holds, in bytes. */
+    /** Returns the memory in use. */
     long bytes() {
-        return Pieces.ownWeight(unread) + laterBytes + reader.heldBytes();
+        return ReadBuffers.exclusiveBytes(unread) + queuedBytes + reader.heldBytes();
     }
 
-    /** Whether bytes of a request are there that is not whole, once all that are have been read. */
-    boolean isAmidRequest() {
-        return reader.isAmidFrame(unread);
+    /** Returns whether an incomplete request remains. Valid after {@link #next} has returned null. */
+    boolean hasPartialRequest() {
+        return reader.hasPartialFrame(unread);
     }
 
-    /** How many requests have been read. */
+    /** Returns the number of requests parsed. */
     public long count() {
-        return requests;
+        return requestCount;
     }
 
-    /** Whether the client has logged in, or need not. */
+    /** Returns whether the client has authenticated or does not need to. */
     public boolean isLoggedIn() {
         return loggedIn;
     }
 
-    /** The client has logged in, or forgets that it had. To be called between requests. */
-    public void loggedIn(boolean now) {
+    /** Sets the authentication state. Must be called between requests. */
+    public void setLoggedIn(boolean authenticated) {
         boolean before = loggedIn;
-        loggedIn = now || !loginRequired;
+        loggedIn = authenticated || !loginRequired;
         if (loggedIn != before) {
-            reader = reader();
+            reader = newReader();
         }
     }
 
-    /** Lets go of what was not read. */
+    /** Releases all buffered data. */
     void close() {
-        later.forEach(ByteBuf::release);
-        later.clear();
-        laterBytes = 0;
-        reader = reader();
+        queued.forEach(ByteBuf::release);
+        queued.clear();
+        queuedBytes = 0;
+        reader = newReader();
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
     }

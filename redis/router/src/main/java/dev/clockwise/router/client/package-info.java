@@ -1,7 +1,8 @@
 /**
- * One client's connection. Begin at {@code ClientSession}: it reads requests from a {@code RequestBuffer}, and each gets a
- * {@code PendingReply} in the {@code ReplyQueue}. A {@code RelayedCall} completes one from one node, a {@code JoinedReply}
- * from several. {@code FlowControl} and {@code ClientMemory} keep a client from taking too much.
+ * Client connections. {@link dev.clockwise.router.client.ClientSession} parses requests from a {@code RequestBuffer}
+ * and reserves a {@code PendingReply} for each in the {@code ReplyQueue}. A {@code RelayedCall} completes it from one
+ * node, or a {@code JoinedReply} from several. {@code FlowControl} and {@code ClientMemory} apply backpressure and
+ * memory limits.
  */
 @NullMarked
 package dev.clockwise.router.client;

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a Redis Cluster: {@code cluster://USER:PASSWORD@HOST:PORT,HOST:PORT?OPTION=VALUE}. Thread-safe.
+ * A parsed Redis Cluster URI: {@code cluster://USER:PASSWORD@HOST:PORT,HOST:PORT?OPTION=VALUE}. Thread-safe.
  *
  * @hidden internal
  */
@@ -28,7 +28,7 @@ public final class ClusterAddress {
 
     private static final String SCHEME = "cluster://";
     private static final int REDIS_PORT = 6379;
-    private static final int LONGEST_WAIT_SECONDS = 600;
+    private static final int MAX_WAIT_SECONDS = 600;
     private static final Pattern WAIT = option("wait");
     private static final Pattern VERIFY = option("verify");
     private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(ms|s)");
@@ -37,7 +37,7 @@ public final class ClusterAddress {
     private final Duration wait;
     private final @Nullable SslContext tls;
 
-    /** The name that every node's certificate may have, under {@code verify=seed}; otherwise null. */
+    /** With {@code verify=seed}, the host name that is accepted in every node's certificate; otherwise null. */
     private final @Nullable String seedName;
 
     /** The host name that each server announces. Its certificate may have that name instead of its address. */
@@ -54,62 +54,65 @@ public final class ClusterAddress {
         return Pattern.compile("(?<=[?&])" + name + "=([^&@]*)(?:&(?=[^@]*$)|$)");
     }
 
-    /** Whether a name of a topology has the scheme of a cluster. */
-    public static boolean isName(String name) {
-        return name.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+    /** Returns whether a topology location has the {@code cluster://} scheme. */
+    public static boolean isClusterUri(String uri) {
+        return uri.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
     }
 
     /**
-     * Reads a name, and the files that it names.
+     * Parses a URI and reads the files that it refers to.
      *
-     * @throws StoreException if it is wrong; the message has no secret
+     * @throws StoreException if the URI is invalid; the message contains no credentials
      */
-    public static ClusterAddress parse(String name) {
-        Matcher wait = WAIT.matcher(name);
+    public static ClusterAddress parse(String uri) {
+        Matcher wait = WAIT.matcher(uri);
         String time = wait.find() ? wait.group(1) : "0s";
         Matcher verify = VERIFY.matcher(wait.replaceFirst(""));
-        String verified = verify.find() ? verify.group(1) : null;
+        String verifyValue = verify.find() ? verify.group(1) : null;
         String rest = verify.replaceFirst("").replaceFirst("[?&]$", "").replaceFirst("/0?(?=(\\?[^@]*)?$)", "");
         StoreAddress parts = StoreAddress.parseRedis(rest, REDIS_PORT)
-                .filter(read -> isName(name) && read.path().isEmpty())
+                .filter(parsed -> isClusterUri(uri) && parsed.path().isEmpty())
                 .orElseThrow(() -> new StoreException(
-                        SCHEME + "...", "this is no name of a cluster: write " + SCHEME + "HOST:PORT,HOST:PORT"));
+                        SCHEME + "...", "invalid cluster URI: write " + SCHEME + "HOST:PORT,HOST:PORT"));
         if (!parts.user().isEmpty() && parts.password().isEmpty()) {
             throw new StoreException(
-                    parts.shown(),
+                    parts.displayName(),
                     "the login has no password: write :PASSWORD@ or USER:PASSWORD@ before the hosts, or add ?password-file=FILE");
         }
-        return new ClusterAddress(parts, time(parts, time), verified == null ? null : seedName(parts, verified));
+        return new ClusterAddress(
+                parts, parseWait(parts, time), verifyValue == null ? null : seedName(parts, verifyValue));
     }
 
-    private static String seedName(StoreAddress parts, String verified) {
-        if (!verified.equals("seed")) {
+    private static String seedName(StoreAddress parts, String verifyValue) {
+        if (!verifyValue.equals("seed")) {
             throw new StoreException(
-                    parts.shown(), "verify must be seed (was " + verified + "): write verify=seed, or leave it out");
+                    parts.displayName(),
+                    "verify must be seed (was " + verifyValue + "): write verify=seed, or leave it out");
         }
         if (!parts.tls()) {
-            throw new StoreException(parts.shown(), "verify=seed needs TLS: add tls=true");
+            throw new StoreException(parts.displayName(), "verify=seed needs TLS: add tls=true");
         }
         return parts.members().stream()
                 .map(ClusterAddress::host)
                 .filter(ServerNameSslContext::isDnsName)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
-                        parts.shown(), "verify=seed needs a DNS name: write the name in the certificate as the host"));
+                        parts.displayName(),
+                        "verify=seed needs a DNS name: write the name in the certificate as the host"));
     }
 
     static String host(String server) {
         return server.substring(0, server.lastIndexOf(':'));
     }
 
-    private static Duration time(StoreAddress parts, String text) {
+    private static Duration parseWait(StoreAddress parts, String text) {
         Matcher time = TIME.matcher(text);
         long millis =
                 time.matches() ? Long.parseLong(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1) : -1;
-        if (millis < 0 || millis > 1000L * LONGEST_WAIT_SECONDS) {
+        if (millis < 0 || millis > 1000L * MAX_WAIT_SECONDS) {
             throw new StoreException(
-                    parts.shown(),
-                    "wait must be a time from 0s to " + LONGEST_WAIT_SECONDS + "s (was " + text + "): write wait=20s");
+                    parts.displayName(),
+                    "wait must be a time from 0s to " + MAX_WAIT_SECONDS + "s (was " + text + "): write wait=20s");
         }
         return Duration.ofMillis(millis);
     }
@@ -131,23 +134,23 @@ public final class ClusterAddress {
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new StoreException(
-                    parts.shown(),
-                    "the files of TLS cannot be used (" + e.getMessage()
-                            + "): give PEM, and in identity both the certificate and its key in PKCS #8",
+                    parts.displayName(),
+                    "cannot use the TLS files (" + e.getMessage()
+                            + "): use PEM, and put both the certificate and its PKCS #8 key in the identity file",
                     e);
         }
     }
 
-    /** The servers that are asked first, each as {@code HOST:PORT}. */
+    /** Returns the seed servers, each as {@code HOST:PORT}. */
     public List<String> seeds() {
         return parts.members();
     }
 
-    /** The node at {@code HOST:PORT}, with this cluster's login. That text is its id. */
+    /** Returns the node at {@code HOST:PORT} with this cluster's credentials. The address is also the node's id. */
     public Node node(String server) {
         boolean hasNoAddress = server.startsWith(ClusterMember.NO_ADDRESS_PREFIX) && !server.contains(":");
         return Node.of(server)
-                .withAddress(NodeAddress.text(
+                .withAddress(NodeAddress.format(
                         hasNoAddress ? NodeAddress.UNKNOWN_HOST : server, parts.tls(), parts.user(), parts.password()));
     }
 
@@ -160,13 +163,12 @@ public final class ClusterAddress {
         return view;
     }
 
-    /** Whether the nodes speak TLS. */
     public boolean hasTls() {
         return parts.tls();
     }
 
-    /** Returns the options with the TLS settings of this name. */
-    public NodeOptions secured(NodeOptions options) {
+    /** Returns the options with the TLS settings of this URI. */
+    public NodeOptions withTls(NodeOptions options) {
         return !hasTls()
                 ? options
                 : options.withTls(new ServerNameSslContext(
@@ -174,14 +176,14 @@ public final class ClusterAddress {
                         server -> seedName == null ? announcedNames.getOrDefault(server, "") : seedName));
     }
 
-    /** How long a command waits for a failover. */
+    /** Returns how long a command may wait for a failover. */
     public Duration failoverWait() {
         return wait;
     }
 
-    /** The name without its login and options. */
+    /** Returns the URI without credentials and options. */
     @Override
     public String toString() {
-        return parts.shown();
+        return parts.displayName();
     }
 }

@@ -16,49 +16,52 @@ import java.util.concurrent.CompletableFuture;
  */
 record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy {
 
-    private static final String FOREIGN = "the server at its address has no node id of this cluster";
+    private static final String FOREIGN_NODE_REASON = "the server at its address is not a member of this cluster";
 
-    /** A cluster needs no fence, because its nodes redirect what is not theirs. */
+    /** Verifies the node id. No fence is needed, because cluster nodes redirect keys that they do not own. */
     @Override
     public Handshake.Step handshake(EventLoop loop) {
-        return this::admit;
+        return this::verifyNode;
     }
 
-    /** A replaced primary may wake and acknowledge writes that are then lost. So nothing more is read from it. */
+    /** Disconnects replaced primaries, which could otherwise acknowledge writes that are later lost. */
     @Override
     public void onTopologyChange(FleetLoop loop) {
         loop.disconnect(ClusterFeed.REPLACED, connection -> cluster.isReplaced(connection.node()));
     }
 
-    private void admit(Handshake handshake) {
+    private void verifyNode(Handshake handshake) {
         if (cluster.isReplaced(Node.of(handshake.address().toString()))) {
             handshake.refuse(ClusterFeed.REPLACED);
             return;
         }
-        CompletableFuture<?> unused = handshake.client().ask("CLUSTER", "MYID").whenComplete((id, problem) -> {
-            if (problem != null) {
-                onFailure(handshake, NodeClient.Failed.of(problem));
-            } else if (cluster.hasNodeId(id.toString())) {
-                handshake.accept();
-            } else {
-                handshake.refuse(FOREIGN);
-            }
-        });
+        CompletableFuture<?> unused = handshake
+                .client()
+                .execute("CLUSTER", "MYID")
+                .whenComplete((id, cause) -> {
+                    if (cause != null) {
+                        onFailure(handshake, NodeClient.CommandFailure.of(cause));
+                    } else if (cluster.hasNodeId(id.toString())) {
+                        handshake.accept();
+                    } else {
+                        handshake.refuse(FOREIGN_NODE_REASON);
+                    }
+                });
     }
 
-    private static void onFailure(Handshake handshake, NodeClient.Failed failed) {
+    private static void onFailure(Handshake handshake, NodeClient.CommandFailure failed) {
         String error = failed.error();
-        if (!failed.wasAnswered()) {
+        if (!failed.isErrorReply()) {
             return; // the connection reports why it was lost
         }
         if (error.startsWith("BUSY ")) {
-            handshake.busy();
+            handshake.refuseAsBusy();
         } else if (error.contains("cluster support disabled")) {
-            handshake.refuse(FOREIGN);
+            handshake.refuse(FOREIGN_NODE_REASON);
         } else if (error.startsWith("NOPERM ") || error.startsWith("ERR ")) {
-            handshake.accept(); // the command is forbidden or missing, so no later attempt would learn more
+            handshake.accept(); // the command is forbidden or disabled, so retrying would not help
         } else {
-            handshake.refuse(Failure.shown(error));
+            handshake.refuse(Failure.sanitize(error));
         }
     }
 }

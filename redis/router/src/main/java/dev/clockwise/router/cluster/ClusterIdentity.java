@@ -11,18 +11,18 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Tells the router's own cluster from another one at the same addresses. Redis has no cluster id, so a cluster is identified
- * by its node ids. Not thread-safe.
+ * Distinguishes the router's cluster from another cluster at the same addresses. Redis has no cluster id, so a cluster
+ * is identified by its node ids. Not thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ClusterIdentity {
 
-    /** The last known address of each slot owner, by node id. It outlasts the flag {@code noaddr}. */
+    /** The last known address of each slot owner, by node id. Retained when a node is flagged {@code noaddr}. */
     private Map<String, String> ownerAddresses = Map.of();
 
-    /** The node id at each seed that has led to this cluster, and has not been seen to leave it. */
+    /** The node id of each seed that was last known to be a member of this cluster. */
     private final Map<String, String> memberSeeds = new HashMap<>();
 
     /** The node id at each seed whose last answer came from another cluster. */
@@ -31,11 +31,11 @@ public final class ClusterIdentity {
     ClusterIdentity() {}
 
     /**
-     * Returns the seed with the newest view of the cluster that most seeds belong to. A seed that has not answered counts for a cluster that
-     * lists its address.
+     * Selects the cluster that most seeds belong to, and returns the seed with the newest view of it. An unresponsive
+     * seed counts toward any cluster that lists its address.
      *
-     * @param views the view of each seed that knows an owner of slots; at least one
-     * @throws StoreException if two clusters have equally many seeds
+     * @param views the views that contain a slot owner, by seed; must not be empty
+     * @throws StoreException if two clusters have the same number of seeds
      */
     public static String elect(ClusterAddress address, Map<String, ClusterView> views) {
         ToLongFunction<ClusterView> votes = candidate -> address.seeds().stream()
@@ -43,7 +43,7 @@ public final class ClusterIdentity {
                     ClusterView view = views.get(seed);
                     return view == null
                             ? hasServer(candidate, seed)
-                            : candidate.isContinuedBy(view) && view.isContinuedBy(candidate);
+                            : candidate.isSameCluster(view) && view.isSameCluster(candidate);
                 })
                 .count();
         Map.Entry<String, ClusterView> winner = Collections.max(
@@ -51,7 +51,7 @@ public final class ClusterIdentity {
                 Map.Entry.comparingByValue(Comparator.comparingLong(votes).thenComparingLong(ClusterView::epoch)));
         ClusterView best = winner.getValue();
         for (ClusterView other : views.values()) {
-            if (!best.isContinuedBy(other) && votes.applyAsLong(other) == votes.applyAsLong(best)) {
+            if (!best.isSameCluster(other) && votes.applyAsLong(other) == votes.applyAsLong(best)) {
                 throw new StoreException(
                         address.toString(),
                         best.self().server() + " and " + other.self().server()
@@ -67,7 +67,7 @@ public final class ClusterIdentity {
 
     /** Records a seed's answer. Returns true if the seed has just turned out to belong to another cluster. */
     boolean recordSeed(String seed, ClusterView view, ClusterView current) {
-        if (current.isContinuedBy(view)) {
+        if (current.isSameCluster(view)) {
             memberSeeds.put(seed, view.self().id());
         } else if (!view.owners().isEmpty()) {
             return foreignSeeds.put(seed, view.self().id()) == null;
@@ -76,12 +76,11 @@ public final class ClusterIdentity {
         return false;
     }
 
-    /** Records that a server has not answered. */
-    void recordSilent(String server) {
+    void recordUnresponsive(String server) {
         foreignSeeds.remove(server);
     }
 
-    /** Records that the cluster has answered with this view. Seeds that are outside of it now have left it. */
+    /** Records the view that the router now uses, and removes seeds that are no longer members. */
     void recordAdopted(ClusterView view) {
         Map<String, String> before = ownerAddresses;
         ownerAddresses = view.owners().stream()
@@ -93,8 +92,8 @@ public final class ClusterIdentity {
     }
 
     /**
-     * Returns whether a cluster with other node ids has replaced this one. It must have the addresses of most owners, or most
-     * seeds must lead to it. A single IP address is not enough, because addresses are reused.
+     * Returns whether this cluster was recreated with new node ids. The candidate must include the addresses of most
+     * slot owners or most seeds. A single IP address is not enough, because addresses are reused.
      */
     boolean isRebuiltAs(ClusterView candidate) {
         long addresses = ownerAddresses.values().stream()

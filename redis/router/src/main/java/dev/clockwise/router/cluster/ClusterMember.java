@@ -6,14 +6,14 @@ import java.util.Set;
 /**
  * One line of {@code CLUSTER NODES}. Immutable.
  *
- * @param id the cluster's own id of 40 digits
- * @param server {@code HOST:PORT} where a client reaches it; its id in a topology. Without an address, it is
- *     {@code noaddr-} and the start of the id
- * @param ip as the nodes know it; it may be empty
- * @param hostname as it announces it; it may be empty
- * @param primaryId the id of its primary; empty unless it is a replica
- * @param epoch its config epoch
- * @param slots the slots that it owns, as ranges
+ * @param id the 40-character Redis Cluster node id
+ * @param server the {@code HOST:PORT} for clients, which is also the node's id in a topology; {@code noaddr-} plus an
+ *     id prefix if the address is unknown
+ * @param ip the IP address known to the other nodes; may be empty
+ * @param hostname the announced host name; may be empty
+ * @param primaryId the id of the primary if this is a replica; otherwise empty
+ * @param epoch the config epoch
+ * @param slots the owned slot ranges
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
@@ -31,10 +31,10 @@ public record ClusterMember(
 
     static final String NO_ADDRESS_PREFIX = "noaddr-";
 
-    /** The slots from one to another, both included. */
+    /** An inclusive range of slots. */
     public record Range(int first, int last) {}
 
-    /** Whether it is a primary whose address the cluster knows. It may own no slot. */
+    /** Returns whether this is a primary with a known address. It may have no slots. */
     public boolean isPrimary() {
         return flags.contains("master") && !flags.contains("handshake") && hasAddress();
     }
@@ -44,22 +44,20 @@ public record ClusterMember(
         return port > 0 && !flags.contains("noaddr");
     }
 
-    /** Whether it copies a primary. */
     public boolean isReplica() {
         return !primaryId.isEmpty();
     }
 
-    /** Whether a majority of primaries cannot reach it. */
+    /** Returns whether a majority of primaries cannot reach this node (FAIL). */
     public boolean hasFailed() {
         return flags.contains("fail");
     }
 
-    /** Whether it has failed, or the node that was asked cannot reach it. */
+    /** Returns whether this node has failed or is unreachable from the queried node (FAIL or PFAIL). */
     public boolean isSuspected() {
         return hasFailed() || flags.contains("fail?");
     }
 
-    /** How many slots it owns. */
     public int slotCount() {
         return slots.stream()
                 .mapToInt(range -> range.last() - range.first() + 1)

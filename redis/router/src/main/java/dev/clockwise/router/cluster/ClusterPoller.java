@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Asks servers for their view, over one connection each. Used in one event loop. */
+/** Fetches {@link ClusterView}s, keeping one connection per server. Confined to one event loop. */
 final class ClusterPoller {
 
     private final ClusterAddress address;
@@ -31,7 +31,7 @@ final class ClusterPoller {
     }
 
     /** Returns the view of the server at {@code HOST:PORT}. If no endpoint type is given, the server is asked for that too. */
-    CompletableFuture<ClusterView> ask(String server, @Nullable EndpointType knownType) {
+    CompletableFuture<ClusterView> fetchView(String server, @Nullable EndpointType knownType) {
         Node node = address.node(server);
         NodeConnection connection = connections.get(server);
         if (connection == null || connection.isClosed()) {
@@ -41,21 +41,21 @@ final class ClusterPoller {
         CompletableFuture<EndpointType> type = knownType != null
                 ? CompletableFuture.completedFuture(knownType)
                 : NodeClient.over(connection)
-                        .ask("CLUSTER", "SLOTS")
+                        .execute("CLUSTER", "SLOTS")
                         .thenApply(slots -> EndpointType.of(slots, NodeAddress.of(node)))
                         .exceptionally(forbidden -> EndpointType.fallback(NodeAddress.of(node)));
         return NodeClient.over(connection)
-                .ask("CLUSTER", "NODES")
+                .execute("CLUSTER", "NODES")
                 .thenCombine(type, (reply, endpointType) -> address.parseView(server, reply.toString(), endpointType));
     }
 
-    /** Whether the server has not answered the last question yet. */
+    /** Returns whether a request to the server is still pending. */
     boolean isBusy(String server) {
         NodeConnection connection = connections.get(server);
         return connection != null && connection.pending() > 0;
     }
 
-    /** Closes the connections to all other servers. */
+    /** Closes the connections to all servers except the given ones. */
     void keepOnly(Set<String> servers) {
         Map.copyOf(connections).forEach((server, connection) -> {
             if (!servers.contains(server)) {
@@ -65,24 +65,24 @@ final class ClusterPoller {
         });
     }
 
-    /** Why a server gave no view, with the remedy. */
-    static String why(String server, Throwable problem) {
-        if (problem.getCause() instanceof IllegalArgumentException unreadable) {
+    /** Describes why a view could not be fetched, including the remedy. */
+    static String describeFailure(String server, Throwable cause) {
+        if (cause.getCause() instanceof IllegalArgumentException unreadable) {
             return server + ": " + unreadable.getMessage();
         }
-        NodeClient.Failed failed = NodeClient.Failed.of(problem);
+        NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(cause);
         String error = failed.error();
-        if (!failed.wasAnswered()) {
-            int cause = error.indexOf('(');
-            return cause < 0
+        if (!failed.isErrorReply()) {
+            int reasonStart = error.indexOf('(');
+            return reasonStart < 0
                     ? server + " does not answer"
-                    : server + " is down " + error.substring(cause, error.lastIndexOf(')') + 1);
+                    : server + " is down " + error.substring(reasonStart, error.lastIndexOf(')') + 1);
         }
         if (error.contains("cluster support disabled")) {
-            return server + " is a plain server: name it in a topology file or with --nodes";
+            return server + " is a standalone server: list it in a topology file or with --nodes";
         }
         return error.startsWith("NOAUTH")
-                ? server + " wants a password: write cluster://:PASSWORD@HOST:PORT, or add ?password-file=FILE"
-                : server + " refuses CLUSTER NODES (" + Failure.shown(error) + ")";
+                ? server + " requires a password: write cluster://:PASSWORD@HOST:PORT, or add ?password-file=FILE"
+                : server + " rejected CLUSTER NODES (" + Failure.sanitize(error) + ")";
     }
 }

@@ -14,7 +14,7 @@ import dev.clockwise.topology.TopologyFeed;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreException;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the topology of a Redis Cluster. A router on this source follows redirects, and leaves failover to the cluster.
+ * Follows the topology of a Redis Cluster. A router that uses this source follows redirects and leaves failover to the
+ * cluster.
  *
  * <pre>{@code
  * try (ClusterSource cluster = ClusterSource.open("cluster://10.0.0.1:6379,10.0.0.2:6379");
@@ -45,16 +46,16 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>The nodes of the topology are the primaries, with {@code HOST:PORT} as their ids. Versions count the changes that this
- * source has seen, so they differ between processes. It has one thread. Thread-safe.
+ * <p>The nodes of the topology are the primaries, with {@code HOST:PORT} as their ids. Versions count the changes that
+ * this source has seen, so they differ between processes. The source runs one background thread. Thread-safe.
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on methods
 public final class ClusterSource implements TopologySource, ClusterFeed {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
 
-    private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FAST_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_DEFERRAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Without a usable view for this long, the topology is stale, and an older view or a rebuilt cluster is accepted. */
@@ -71,19 +72,19 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private final TopologyFeed feed;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile ClusterState state;
-    private volatile long redirectedAt;
-    private volatile long stalledAt;
+    private volatile long redirectedAtNanos;
+    private volatile long stalledAtNanos;
     private volatile List<String> foreignSeeds = List.of();
     private ClusterIdentity identity = new ClusterIdentity();
-    private long revalidatedAt;
-    private long askedAt;
-    private long adoptedAt;
-    private int turn;
+    private long revalidatedAtNanos;
+    private long polledAtNanos;
+    private long adoptedAtNanos;
+    private int nextServerIndex;
 
-    /** The last view that waits for a disputed owner to confirm it. */
+    /** The latest view that is waiting for confirmation from an owner that appears to have lost its slots. */
     private @Nullable ClusterView deferred;
 
-    private long deferredAt;
+    private long deferredAtNanos;
 
     private ClusterSource(ClusterAddress address, UnaryOperator<NodeOptions> options, EventLoops loops) {
         this.address = address;
@@ -91,32 +92,32 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         this.loops = loops;
         this.loop = loops.loops().get(0);
         this.poller =
-                new ClusterPoller(address, loops, loop, address.secured(options.apply(NodeOptions.of("clockwise"))));
-        this.state = ClusterState.of(firstView(), address, null);
+                new ClusterPoller(address, loops, loop, address.withTls(options.apply(NodeOptions.of("clockwise"))));
+        this.state = ClusterState.of(fetchInitialView(), address, null);
         this.feed = new TopologyFeed(address.toString(), Revision.of(state.topology()));
-        askedAt = now();
-        adoptedAt = askedAt;
-        revalidatedAt = askedAt;
-        redirectedAt = askedAt - CALM_NANOS;
-        stalledAt = redirectedAt;
+        polledAtNanos = now();
+        adoptedAtNanos = polledAtNanos;
+        revalidatedAtNanos = polledAtNanos;
+        redirectedAtNanos = polledAtNanos - POLL_INTERVAL_NANOS;
+        stalledAtNanos = redirectedAtNanos;
     }
 
     /**
-     * Reads the cluster at {@code cluster://HOST:PORT,HOST:PORT}, and follows it.
+     * Connects to the cluster at {@code cluster://HOST:PORT,HOST:PORT} and starts polling its topology.
      *
-     * @throws StoreException if the name is wrong, or none of these servers reports a cluster with slots
+     * @throws StoreException if the URI is invalid, or no seed reports a cluster with assigned slots
      */
     public static ClusterSource open(String name) {
         return open(name, UnaryOperator.identity());
     }
 
-    /** The same with other options for the connections, such as the authorities of TLS. */
+    /** Like {@link #open(String)}, with customized connection options such as trusted certificates. */
     public static ClusterSource open(String name, UnaryOperator<NodeOptions> options) {
         ClusterAddress address = ClusterAddress.parse(name);
         EventLoops loops = EventLoops.start("clockwise-cluster", 1);
         try {
             ClusterSource source = new ClusterSource(address, options, loops);
-            var unused = BackgroundTasks.repeat(source.loop, Duration.ofNanos(URGENT_NANOS), source::tick);
+            var unused = BackgroundTasks.repeat(source.loop, Duration.ofNanos(FAST_POLL_INTERVAL_NANOS), source::tick);
             return source;
         } catch (RuntimeException e) {
             loops.close();
@@ -124,28 +125,29 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
     }
 
-    private ClusterView firstView() {
-        Map<String, CompletableFuture<ClusterView>> answers = new LinkedHashMap<>();
+    private ClusterView fetchInitialView() {
+        Map<String, CompletableFuture<ClusterView>> replies = new LinkedHashMap<>();
         address.seeds()
-                .forEach(seed -> answers.put(
+                .forEach(seed -> replies.put(
                         seed,
                         CompletableFuture.completedFuture(seed)
-                                .thenComposeAsync(server -> poller.ask(server, null), loop)));
+                                .thenComposeAsync(server -> poller.fetchView(server, null), loop)));
         Map<String, ClusterView> views = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();
-        answers.forEach((seed, answer) -> {
+        replies.forEach((seed, reply) -> {
             try {
-                if (answer.join().owners().isEmpty()) {
-                    problems.add(seed + " knows no node with slots: name a member, or run redis-cli --cluster create");
+                if (reply.join().owners().isEmpty()) {
+                    problems.add(seed + " reports no assigned slots: use a cluster member as the seed, or run redis-cli"
+                            + " --cluster create");
                 } else {
-                    views.put(seed, answer.join());
+                    views.put(seed, reply.join());
                 }
             } catch (CompletionException e) {
-                problems.add(ClusterPoller.why(seed, e));
+                problems.add(ClusterPoller.describeFailure(seed, e));
             }
         });
         if (views.isEmpty()) {
-            throw new StoreException(address.toString(), "the cluster cannot be read: " + Wording.list(problems, 3));
+            throw new StoreException(address.toString(), "the cluster cannot be read: " + Formatting.list(problems, 3));
         }
         ClusterView elected = Objects.requireNonNull(views.get(ClusterIdentity.elect(address, views)));
         views.forEach((seed, view) -> recordSeed(seed, view, elected));
@@ -168,73 +170,77 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private void tick() {
-        if (now() - revalidatedAt >= REVALIDATE_NANOS) {
-            revalidatedAt = now();
-            address.seeds().stream().filter(seed -> !poller.isBusy(seed)).forEach(seed -> ask(seed, false));
+        if (now() - revalidatedAtNanos >= REVALIDATE_NANOS) {
+            revalidatedAtNanos = now();
+            address.seeds().stream().filter(seed -> !poller.isBusy(seed)).forEach(seed -> poll(seed, false));
             // Always the same member, so that nodes with different settings do not make the topology flap.
-            state.members().stream().sorted().findFirst().ifPresent(server -> ask(server, true));
+            state.members().stream().sorted().findFirst().ifPresent(server -> poll(server, true));
         } else if (deferred != null
-                || state.isTroubled()
-                || now() - stalledAt < CALM_NANOS
-                || now() - askedAt >= CALM_NANOS) {
-            askNext();
+                || state.hasSuspectedPrimary()
+                || now() - stalledAtNanos < POLL_INTERVAL_NANOS
+                || now() - polledAtNanos >= POLL_INTERVAL_NANOS) {
+            pollNext();
         }
     }
 
-    /** Members are asked in turn. The seeds count too while none of them answers, because their names may lead to new ones. */
-    private void askNext() {
+    /**
+     * Polls the members round-robin. If none responds, the seeds are polled too, because their DNS names may resolve to
+     * new members.
+     */
+    private void pollNext() {
         Set<String> known = new LinkedHashSet<>(state.members());
-        if (known.isEmpty() || areMembersSilent()) {
+        if (known.isEmpty() || areMembersUnresponsive()) {
             known.addAll(address.seeds());
         }
         List<String> servers = List.copyOf(known);
         for (int i = 0; i < servers.size(); i++) {
-            String server = servers.get(Math.floorMod(turn++, servers.size()));
+            String server = servers.get(Math.floorMod(nextServerIndex++, servers.size()));
             if (!poller.isBusy(server)) {
-                ask(server, false);
+                poll(server, false);
                 return;
             }
         }
     }
 
-    private boolean areMembersSilent() {
-        return now() - adoptedAt > 2 * CALM_NANOS;
+    private boolean areMembersUnresponsive() {
+        return now() - adoptedAtNanos > 2 * POLL_INTERVAL_NANOS;
     }
 
     private boolean isStale() {
-        return now() - adoptedAt > STALE_NANOS;
+        return now() - adoptedAtNanos > STALE_NANOS;
     }
 
-    private void ask(String server, boolean readEndpointType) {
-        askedAt = now();
-        boolean isFallbackSeed = areMembersSilent() && !state.members().contains(server);
-        CompletableFuture<?> unused = poller.ask(
+    private void poll(String server, boolean readEndpointType) {
+        polledAtNanos = now();
+        boolean isFallbackSeed = areMembersUnresponsive() && !state.members().contains(server);
+        CompletableFuture<?> unused = poller.fetchView(
                         server,
                         readEndpointType || isFallbackSeed ? null : state.view().endpointType())
-                .thenAccept(view -> consider(server, view))
-                .exceptionally(problem -> {
-                    identity.recordSilent(server);
+                .thenAccept(view -> onView(server, view))
+                .exceptionally(error -> {
+                    identity.recordUnresponsive(server);
                     foreignSeeds = identity.foreignSeeds();
-                    reportIfStale(ClusterPoller.why(server, problem) + "; check the nodes and the network");
+                    reportIfStale(ClusterPoller.describeFailure(server, error) + "; check the nodes and the network");
                     return null;
                 });
     }
 
     private void reportIfStale(String reason) {
         if (isStale() && !closed.get()) {
-            feed.fail(new StoreException(name(), "no node reports the cluster: " + reason));
+            feed.fail(new StoreException(name(), "cannot refresh the cluster topology: " + reason));
             feed.tell();
         }
     }
 
-    private void consider(String server, ClusterView view) {
+    private void onView(String server, ClusterView view) {
         if (address.seeds().contains(server)) {
             recordSeed(server, view, state.view());
         }
         if (view.owners().isEmpty()) {
-            reportIfStale(server + " knows no node with slots; start the other nodes, or create the cluster");
-        } else if (state.view().isContinuedBy(view)) {
-            if ((state.members().contains(server) || areMembersSilent()) && (!state.isNewerThan(view) || isStale())) {
+            reportIfStale(server + " reports no assigned slots; start the other nodes, or create the cluster");
+        } else if (state.view().isSameCluster(view)) {
+            if ((state.members().contains(server) || areMembersUnresponsive())
+                    && (!state.isNewerThan(view) || isStale())) {
                 adoptUnlessDisputed(view);
             }
         } else if (isStale() && identity.isRebuiltAs(view)) {
@@ -256,11 +262,11 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         view = deferred == null ? view : ClusterState.withKnownReplicas(deferred, view);
         String disputed = state.disputedOwnerIn(view).orElse(null);
         if (disputed != null && deferred == null) {
-            deferredAt = now();
+            deferredAtNanos = now();
         }
-        if (disputed != null && now() - deferredAt < MAX_DEFERRAL_NANOS) {
+        if (disputed != null && now() - deferredAtNanos < MAX_DEFERRAL_NANOS) {
             deferred = view;
-            askSoon(address.node(disputed));
+            schedulePoll(address.node(disputed));
             return;
         }
         if (deferred != null && (view.epoch() >= deferred.epoch() || state.isNewerThan(view))) {
@@ -272,7 +278,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private void adopt(ClusterView view) {
         ClusterState before = state;
         ClusterState next = ClusterState.of(view, address, before);
-        adoptedAt = now();
+        adoptedAtNanos = now();
         state = next;
         identity.recordAdopted(view);
         Revision current = feed.current();
@@ -284,33 +290,33 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     /** @hidden internal */
     @Override
     public void redirected(Node from) {
-        if (now() - redirectedAt >= CALM_NANOS) {
-            redirectedAt = now();
-            askSoon(from);
+        if (now() - redirectedAtNanos >= POLL_INTERVAL_NANOS) {
+            redirectedAtNanos = now();
+            schedulePoll(from);
         }
     }
 
     /** @hidden internal */
     @Override
-    public void stalled(@Nullable Node answering) {
-        boolean first = now() - stalledAt >= URGENT_NANOS;
+    public void stalled(@Nullable Node responsiveNode) {
+        boolean first = now() - stalledAtNanos >= FAST_POLL_INTERVAL_NANOS;
         if (first) {
-            stalledAt = now();
+            stalledAtNanos = now();
         }
-        if (first && answering != null) {
-            askSoon(answering);
+        if (first && responsiveNode != null) {
+            schedulePoll(responsiveNode);
         }
     }
 
-    private void askSoon(Node node) {
+    private void schedulePoll(Node node) {
         try {
             loop.execute(() -> {
                 if (!poller.isBusy(node.id())) {
-                    ask(node.id(), false);
+                    poll(node.id(), false);
                 }
             });
         } catch (RejectedExecutionException afterClose) {
-            // The last topology stays.
+            // The source is closed and keeps its last topology.
         }
     }
 
@@ -324,8 +330,8 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     /** @hidden internal */
     @Override
     public boolean isReplaced(Node node) {
-        ClusterState now = state;
-        return now.failing().contains(node.id()) || now.replaced().contains(node.id());
+        ClusterState current = state;
+        return current.failing().contains(node.id()) || current.replaced().contains(node.id());
     }
 
     /** @hidden internal */
@@ -351,8 +357,8 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
 
     /** @hidden internal */
     @Override
-    public NodeOptions secured(NodeOptions given) {
-        return address.secured(options.apply(given));
+    public NodeOptions secured(NodeOptions base) {
+        return address.withTls(options.apply(base));
     }
 
     /** @hidden internal */
@@ -362,7 +368,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     /**
-     * The view that the topology was made from.
+     * Returns the view from which the current topology was built.
      *
      * @hidden internal
      */
@@ -380,7 +386,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         return address.toString();
     }
 
-    /** Gives the topology that was read last. That is at most half a second old while the nodes answer. */
+    /** Returns the most recently polled topology, which is at most half a second old while the nodes are responding. */
     @Override
     public CompletionStage<Revision> read() {
         return CompletableFuture.completedStage(current());
@@ -391,7 +397,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         return true;
     }
 
-    /** A cluster has no history. */
+    /** Returns an empty list, because Redis Cluster keeps no topology history. */
     @Override
     public List<HistoryEntry> history(long first, long last) {
         return List.of();
@@ -402,12 +408,12 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         return feed.watch(listener);
     }
 
-    /** Always fails: only a move of slots changes a cluster. */
+    /** Always fails, because a cluster's topology can be changed only by migrating slots. */
     @Override
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
-                name() + " keeps its own topology: change it with clockwise move; nothing was changed"));
+                name() + " manages its own topology: change it with clockwise move; nothing was changed"));
     }
 
     @Override

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What routers take from a view. Immutable.
+ * The routing state derived from a {@link ClusterView}. Immutable.
  *
- * @param primaries by each address that a redirect may name
+ * @param primaries the primaries, keyed by every address form that a redirect may use
  * @param members the servers that have not failed
- * @param failing the primaries that have failed, and have a replica to take their place
- * @param replaced the primaries whose replica has taken their place, and that do not know it yet
+ * @param failing the failed primaries that have a replica available for promotion
+ * @param replaced the former primaries whose replica was promoted, but that still claim to be primaries
  */
 record ClusterState(
         ClusterView view,
@@ -28,10 +28,11 @@ record ClusterState(
         Set<String> failing,
         Set<String> replaced) {
 
-    /** The state by a view that follows another state. */
-    static ClusterState of(ClusterView view, ClusterAddress address, @Nullable ClusterState before) {
-        Topology topology =
-                before != null && owners(before.view).equals(owners(view)) ? before.topology : view.topology(address);
+    /** Derives the state from a view and the previous state, if any. */
+    static ClusterState of(ClusterView view, ClusterAddress address, @Nullable ClusterState previous) {
+        Topology topology = previous != null && owners(previous.view).equals(owners(view))
+                ? previous.topology
+                : view.topology(address);
         Map<String, Node> primaries = new HashMap<>();
         Set<String> failing = new HashSet<>();
         for (ClusterMember member : view.primaries()) {
@@ -40,7 +41,7 @@ record ClusterState(
                 primaries.put(member.ip() + ":" + member.port(), node);
                 primaries.put(member.hostname() + ":" + member.port(), node);
             });
-            // Nodes can disagree for long on whether an entry without an address has failed.
+            // Nodes can disagree for a long time on whether an entry without an address has failed.
             if (member.hasAddress()
                     && member.hasFailed()
                     && view.members().stream()
@@ -54,7 +55,7 @@ record ClusterState(
                 .map(ClusterMember::server)
                 .collect(Collectors.toSet());
         return new ClusterState(
-                view, topology, primaries, members, failing, before == null ? Set.of() : before.replacedIn(view));
+                view, topology, primaries, members, failing, previous == null ? Set.of() : previous.replacedIn(view));
     }
 
     private static Map<String, Object> owners(ClusterView view) {
@@ -62,49 +63,57 @@ record ClusterState(
                 .collect(Collectors.toMap(member -> member.id() + member.server(), ClusterMember::slots));
     }
 
-    private Set<String> replacedIn(ClusterView later) {
-        Set<String> successors = later.primaries().stream()
+    private Set<String> replacedIn(ClusterView newView) {
+        Set<String> successors = newView.primaries().stream()
                 .filter(member -> !member.slots().isEmpty())
                 .map(ClusterMember::id)
                 .collect(Collectors.toSet());
-        Set<String> succeeded = view.members().stream()
+        Set<String> formerPrimaries = view.members().stream()
                 .filter(member -> successors.contains(member.id()))
                 .map(ClusterMember::primaryId)
                 .collect(Collectors.toSet());
-        return later.members().stream()
+        return newView.members().stream()
                 .filter(member -> member.isPrimary() && member.slots().isEmpty())
-                .filter(member -> succeeded.contains(member.id()) || replaced.contains(member.server()))
+                .filter(member -> formerPrimaries.contains(member.id()) || replaced.contains(member.server()))
                 .map(ClusterMember::server)
                 .collect(Collectors.toSet());
     }
 
-    /** Returns a later view with the known replicas kept. Other nodes list a demoted primary as an empty one for seconds. */
-    static ClusterView withKnownReplicas(ClusterView view, ClusterView later) {
-        List<ClusterMember> corrected = later.members().stream()
+    /**
+     * Returns the new view with known replicas preserved. For several seconds, other nodes list a demoted primary as a
+     * primary without slots.
+     */
+    static ClusterView withKnownReplicas(ClusterView view, ClusterView newView) {
+        List<ClusterMember> corrected = newView.members().stream()
                 .map(member -> member.isPrimary()
                                 && member.slots().isEmpty()
                                 && !member.isSuspected()
-                                && !member.equals(later.self())
+                                && !member.equals(newView.self())
                         ? view.withId(member.id())
                                 .filter(ClusterMember::isReplica)
                                 .orElse(member)
                         : member)
                 .toList();
-        return new ClusterView(later.self(), corrected, later.open(), later.endpointType());
+        return new ClusterView(newView.self(), corrected, newView.openSlots(), newView.endpointType());
     }
 
     /**
-     * Returns a live owner that has no slots in another node's view, yet does not replicate a successor there. After a
-     * failover, gossip can show either the old or the new primary like that for seconds. Its own view decides.
+     * Returns a live owner that, according to another node, has lost its slots without becoming a replica of its
+     * successor. After a failover, gossip can misreport the old or new primary this way for several seconds, so the
+     * owner itself must confirm.
      */
-    Optional<String> disputedOwnerIn(ClusterView later) {
+    Optional<String> disputedOwnerIn(ClusterView newView) {
         for (ClusterMember owner : view.primaries()) {
-            ClusterMember now = later.withId(owner.id()).orElse(owner);
-            boolean lostSlots = !owner.slots().isEmpty() && now.slots().isEmpty();
-            boolean hasSuccessor = later.withId(now.primaryId())
+            ClusterMember reported = newView.withId(owner.id()).orElse(owner);
+            boolean lostSlots = !owner.slots().isEmpty() && reported.slots().isEmpty();
+            boolean hasSuccessor = newView.withId(reported.primaryId())
                     .filter(next -> !next.slots().isEmpty() && next.epoch() > owner.epoch())
                     .isPresent();
-            if (lostSlots && !hasSuccessor && !owner.hasFailed() && !now.isSuspected() && !now.equals(later.self())) {
+            if (lostSlots
+                    && !hasSuccessor
+                    && !owner.hasFailed()
+                    && !reported.isSuspected()
+                    && !reported.equals(newView.self())) {
                 return Optional.of(owner.server());
             }
         }
@@ -116,7 +125,7 @@ record ClusterState(
         return other.epoch() < view.epoch();
     }
 
-    /** Whether routers would do anything else under another state. */
+    /** Returns whether the two states differ in a way that affects routing. */
     boolean differsFrom(ClusterState other) {
         return !(topology.equals(other.topology)
                 && members.equals(other.members)
@@ -124,8 +133,8 @@ record ClusterState(
                 && replaced.equals(other.replaced));
     }
 
-    /** Whether a failover may be under way. */
-    boolean isTroubled() {
+    /** Returns whether a failover may be in progress. */
+    boolean hasSuspectedPrimary() {
         return view.primaries().stream().anyMatch(ClusterMember::isSuspected);
     }
 }

@@ -16,18 +16,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The cluster as one node sees it: its reply to {@code CLUSTER NODES}. Immutable.
+ * The cluster as one node sees it: its parsed reply to {@code CLUSTER NODES}. Immutable.
  *
- * @param self the node that was asked
- * @param members all nodes, also that one
- * @param open the slots that it migrates or imports key by key. No other node reports them
+ * @param self the queried node
+ * @param members all nodes, including {@code self}
+ * @param openSlots the slots that the queried node is migrating or importing key by key; only that node reports them
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record ClusterView(
-        ClusterMember self, List<ClusterMember> members, List<OpenSlot> open, EndpointType endpointType) {
+        ClusterMember self, List<ClusterMember> members, List<OpenSlot> openSlots, EndpointType endpointType) {
 
-    /** How many slots a cluster has. */
+    /** The number of hash slots in a cluster. */
     public static final int SLOTS = 16_384;
 
     private static final Pattern LINE = Pattern.compile(
@@ -35,42 +35,42 @@ public record ClusterView(
                     + "(?:,(?<hostname>[^ ,]*)\\S*)? (?<flags>\\S+) (?<primary>\\S+) \\d+ \\d+ (?<epoch>\\d{1,18}) \\S+(?<slots>.*)");
     private static final Pattern SLOT = Pattern.compile("\\[(\\d{1,5})-([<>])-(\\w+)]|(\\d{1,5})(?:-(\\d{1,5}))?");
 
-    /** A slot that is on its way from or to the node with the id {@code peerId}. */
+    /** A slot that is being imported from or migrated to the node {@code peerId}. */
     public record OpenSlot(int slot, boolean importing, String peerId) {}
 
     /** Parses the reply of a cluster whose endpoint type is not known. */
-    public static ClusterView parse(String reply, NodeAddress asked) {
-        return parse(reply, asked, EndpointType.fallback(asked));
+    public static ClusterView parse(String reply, NodeAddress queried) {
+        return parse(reply, queried, EndpointType.fallback(queried));
     }
 
     /**
-     * Parses the reply of the node at {@code asked}.
+     * Parses the reply of the queried node.
      *
-     * @throws IllegalArgumentException if it is no such reply
+     * @throws IllegalArgumentException if the reply is malformed
      */
-    static ClusterView parse(String reply, NodeAddress asked, EndpointType endpointType) {
+    static ClusterView parse(String reply, NodeAddress queried, EndpointType endpointType) {
         List<ClusterMember> members = new ArrayList<>();
-        List<OpenSlot> open = new ArrayList<>();
+        List<OpenSlot> openSlots = new ArrayList<>();
         for (String text : reply.lines().filter(line -> !line.isBlank()).toList()) {
             Matcher line = LINE.matcher(text);
             if (!line.matches()) {
-                throw new IllegalArgumentException("CLUSTER NODES has an unknown line: " + Failure.shown(text));
+                throw new IllegalArgumentException("CLUSTER NODES has an unknown line: " + Failure.sanitize(text));
             }
-            members.add(member(line, asked, endpointType, open));
+            members.add(parseMember(line, queried, endpointType, openSlots));
         }
         ClusterMember self = members.stream()
                 .filter(member -> member.flags().contains("myself"))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES does not name the node itself"));
-        return new ClusterView(self, List.copyOf(members), List.copyOf(open), endpointType);
+        return new ClusterView(self, List.copyOf(members), List.copyOf(openSlots), endpointType);
     }
 
-    private static ClusterMember member(
-            Matcher line, NodeAddress asked, EndpointType endpointType, List<OpenSlot> open) {
+    private static ClusterMember parseMember(
+            Matcher line, NodeAddress queried, EndpointType endpointType, List<OpenSlot> openSlots) {
         List<ClusterMember.Range> slots = new ArrayList<>();
         for (Matcher slot = SLOT.matcher(line.group("slots")); slot.find(); ) {
             if (slot.group(1) != null) {
-                open.add(new OpenSlot(
+                openSlots.add(new OpenSlot(
                         Integer.parseInt(slot.group(1)), slot.group(2).equals("<"), slot.group(3)));
             } else {
                 int first = Integer.parseInt(slot.group(4));
@@ -84,7 +84,7 @@ public record ClusterView(
         int port = Integer.parseInt(line.group("port"));
         String server = port == 0 || line.group("flags").contains("noaddr")
                 ? ClusterMember.NO_ADDRESS_PREFIX + line.group("id").substring(0, 8)
-                : new NodeAddress(endpointType.host(ip, hostname, asked), port, false, null, null).toString();
+                : new NodeAddress(endpointType.host(ip, hostname, queried), port, false, null, null).toString();
         return new ClusterMember(
                 line.group("id"),
                 server,
@@ -98,7 +98,7 @@ public record ClusterView(
                 List.copyOf(slots));
     }
 
-    /** The member with the cluster's own id. */
+    /** Returns the member with the given Redis Cluster node id. */
     public Optional<ClusterMember> withId(String id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
@@ -116,10 +116,11 @@ public record ClusterView(
     }
 
     /**
-     * Returns whether another view can follow this one in the same cluster: it lists most of the live owners by node id, or has
-     * only forgotten some. One shared id proves nothing, because a node keeps its id when it leaves for another cluster.
+     * Returns whether a later view describes the same cluster: it lists most of the live owners by node id, or its
+     * owners are a subset of these with the same slots. One shared id is not enough, because a node keeps its id when
+     * it joins another cluster.
      */
-    boolean isContinuedBy(ClusterView other) {
+    boolean isSameCluster(ClusterView other) {
         Set<String> ids = other.members.stream().map(ClusterMember::id).collect(Collectors.toSet());
         List<ClusterMember> live = owners().stream()
                 .filter(owner -> owner.hasAddress() && !owner.isSuspected())
@@ -137,12 +138,14 @@ public record ClusterView(
                 .isPresent();
     }
 
-    /** The highest config epoch. It rises with each failover. */
+    /** Returns the highest config epoch, which increases with each failover. */
     public long epoch() {
         return members.stream().mapToLong(ClusterMember::epoch).max().orElse(0);
     }
 
-    /** The {@link #primaries} with their slots. One without slots has weight 0, all others have weight 1. */
+    /**
+     * Returns a topology of the {@link #primaries} and their slots. A primary has weight 1, or 0 if it has no slots.
+     */
     public Topology topology(ClusterAddress address) {
         List<Node> nodes = new ArrayList<>();
         for (ClusterMember member : primaries()) {

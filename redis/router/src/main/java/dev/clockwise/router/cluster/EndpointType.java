@@ -19,7 +19,7 @@ public enum EndpointType {
     UNKNOWN;
 
     /** Infers the type from the reply to {@code CLUSTER SLOTS}, because managed services forbid {@code CONFIG GET}. */
-    public static EndpointType of(Value slotsReply, NodeAddress asked) {
+    public static EndpointType of(Value slotsReply, NodeAddress queried) {
         for (Value range : elements(slotsReply)) {
             // A range is [first, last, primary, ...], and a node is [endpoint, port, id, other addresses].
             List<Value> primary = elements(elements(range).get(2));
@@ -32,22 +32,22 @@ public enum EndpointType {
                 return HOSTNAME;
             }
         }
-        return elements(slotsReply).isEmpty() ? fallback(asked) : IP;
+        return elements(slotsReply).isEmpty() ? fallback(queried) : IP;
     }
 
     /** Returns the type for a cluster that does not report its own. Certificates usually name hosts. */
-    static EndpointType fallback(NodeAddress asked) {
-        return asked.tls() ? HOSTNAME : IP;
+    static EndpointType fallback(NodeAddress queried) {
+        return queried.tls() ? HOSTNAME : IP;
     }
 
     private static List<Value> elements(Value reply) {
         return reply instanceof Value.Values array ? array.values() : List.of();
     }
 
-    String host(String ip, String hostname, NodeAddress asked) {
+    String host(String ip, String hostname, NodeAddress queried) {
         if (this == HOSTNAME && !hostname.isEmpty()) {
             return hostname;
         }
-        return this == UNKNOWN || ip.isEmpty() ? asked.host() : ip;
+        return this == UNKNOWN || ip.isEmpty() ? queried.host() : ip;
     }
 }

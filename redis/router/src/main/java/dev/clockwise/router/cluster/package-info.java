@@ -1,7 +1,7 @@
 /**
- * A Redis Cluster as the source of a topology. {@code ClusterAddress} reads its name, and {@code ClusterView} the reply to
- * {@code CLUSTER NODES}. {@code ClusterPoller} asks the nodes, and {@link dev.clockwise.router.cluster.ClusterSource} turns
- * their views into revisions. Redirects are followed in package {@code redis}.
+ * Redis Cluster as a topology source. {@code ClusterAddress} parses the URI, {@code ClusterPoller} fetches a
+ * {@code ClusterView} from the nodes, and {@link dev.clockwise.router.cluster.ClusterSource} turns the views into
+ * topology revisions. The {@code routing} subpackage follows redirects.
  */
 @NullMarked
 package dev.clockwise.router.cluster;

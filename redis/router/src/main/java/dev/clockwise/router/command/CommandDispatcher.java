@@ -3,9 +3,9 @@ package dev.clockwise.router.command;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.channels.SubscriptionHub;
+import dev.clockwise.router.command.aggregate.ConfigCommands;
 import dev.clockwise.router.command.aggregate.Modules;
-import dev.clockwise.router.command.aggregate.NodeSettings;
-import dev.clockwise.router.command.aggregate.ReplyJoins;
+import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.command.aggregate.SlowLog;
 import dev.clockwise.router.command.blocking.BlockingCommands;
 import dev.clockwise.router.command.scan.ElementScans;
@@ -14,9 +14,9 @@ import dev.clockwise.router.command.session.LocalCommands;
 import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.ReplyAggregation;
 
-/** Passes each command to the code for its subject. Used in one event loop. */
+/** Dispatches each command to the handler for its category. Confined to one event loop. */
 final class CommandDispatcher {
     private final LocalCommands local;
     private final BlockingCommands blocking;
@@ -29,11 +29,11 @@ final class CommandDispatcher {
         this.hub = hub;
     }
 
-    /** Serves a command, or throws if it is held or refused. The caller keeps its reference to the request. */
+    /** Executes a command, or throws if it is held or rejected. The caller keeps its reference to the request. */
     void dispatch(RedisClient client, Command command, Backend backend) {
         switch (command.treatment()) {
-            case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyJoins::join);
-            case EVERY -> atEveryNode(command, backend);
+            case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyMerger::join);
+            case EVERY -> broadcast(command, backend);
             case SCAN -> listing.scan(command, backend);
             case ELEMENT_SCAN -> ElementScans.send(command, backend);
             case TRANSACTION -> client.transaction().serve(command, backend);
@@ -42,15 +42,15 @@ final class CommandDispatcher {
                 client.subscriptions()
                         .serve(hub, backend.planner().table(), command.spec(), command.request(), command.pending());
             case LOCAL -> local.serve(client, command);
-            case REFUSED -> throw new RefusedException(command.spec().refusal());
+            case REFUSED -> throw new RefusedException(command.spec().refusalError());
         }
     }
 
-    private void atEveryNode(Command command, Backend backend) {
+    private void broadcast(Command command, Backend backend) {
         CommandSpec spec = command.spec();
         // FIRST is for commands that change something, such as FLUSHALL and SCRIPT LOAD.
-        if (spec.gather() == Gather.FIRST || spec.name().equals("dbsize")) {
-            backend.planner().awaitSwitch();
+        if (spec.aggregation() == ReplyAggregation.FIRST || spec.name().equals("dbsize")) {
+            backend.planner().holdDuringCutover();
         }
         switch (spec.name()) {
             case "keys" -> listing.keys(command, backend);
@@ -58,12 +58,12 @@ final class CommandDispatcher {
             case "slowlog|get" -> SlowLog.get(command, backend);
             case "module|list" -> Modules.list(command, backend);
             case "config|get" -> {
-                if (!NodeSettings.tryAnswerLocally(command)) {
-                    backend.send(command, ReplyJoins::join);
+                if (!ConfigCommands.tryAnswerLocally(command)) {
+                    backend.send(command, ReplyMerger::join);
                 }
             }
-            case "config|set" -> NodeSettings.set(command, backend);
-            default -> backend.send(command, ReplyJoins::join);
+            case "config|set" -> ConfigCommands.set(command, backend);
+            default -> backend.send(command, ReplyMerger::join);
         }
     }
 }

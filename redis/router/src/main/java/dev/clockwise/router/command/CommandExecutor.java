@@ -9,7 +9,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.RefusedException;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ final class CommandExecutor {
     private final CommandDispatcher dispatcher;
     private final MoveWaits moveWaits;
 
-    /** The client that has waited longest is first. Its commands are in their order. */
+    /** The queued commands of each client, in request order. The client that has waited longest comes first. */
     private final Map<RedisClient, SortedSet<Command>> waiting = new LinkedHashMap<>();
 
     CommandExecutor(
@@ -57,13 +57,13 @@ final class CommandExecutor {
                 dispatcher.dispatch(client, command, backend);
             }
         } catch (HeldException held) {
-            if (command.heldAt().isEmpty() && backend.planner().table().holds()) {
-                command.heldAt(OptionalLong.of(loop.nanoTime()));
+            if (command.heldAtNanos().isEmpty() && backend.planner().table().holds()) {
+                command.heldAtNanos(OptionalLong.of(loop.nanoTime()));
             }
             enqueue(client, command);
             return;
         } catch (RefusedException refused) {
-            client.transaction().spoil();
+            client.transaction().markAborted();
             command.pending().error(refused.error());
         } finally {
             if (!taken) {
@@ -73,9 +73,9 @@ final class CommandExecutor {
         if (command.firstFailure() == null) {
             request.trim(); // the argument index of a request in flight does not count toward the memory limit
         }
-        if (command.heldAt().isPresent()) {
-            moveWaits.add(loop.nanoTime() - command.heldAt().getAsLong());
-            command.heldAt(OptionalLong.empty());
+        if (command.heldAtNanos().isPresent()) {
+            moveWaits.add(loop.nanoTime() - command.heldAtNanos().getAsLong());
+            command.heldAtNanos(OptionalLong.empty());
         }
     }
 
@@ -91,7 +91,7 @@ final class CommandExecutor {
             return;
         }
         command.request().frame().retain();
-        waiting.computeIfAbsent(client, absent -> new TreeSet<>(Comparator.comparingLong(Command::number)))
+        waiting.computeIfAbsent(client, absent -> new TreeSet<>(Comparator.comparingLong(Command::sequence)))
                 .add(command);
         command.pending().whenDropped(() -> remove(client, command));
         command.session().awaitReplies();
@@ -111,14 +111,14 @@ final class CommandExecutor {
         List.copyOf(waiting.keySet()).forEach(this::resume);
     }
 
-    /** Like {@link #resume}, in a task of its own. */
+    /** Schedules {@link #resume} as a separate event loop task. */
     void resumeSoon(RedisClient client) {
-        if (isDue(client)) {
-            loop.loop().execute(() -> resume(client));
+        if (canResume(client)) {
+            loop.eventLoop().execute(() -> resume(client));
         }
     }
 
-    private boolean isDue(RedisClient client) {
+    private boolean canResume(RedisClient client) {
         SortedSet<Command> queue = waiting.isEmpty() ? null : waiting.get(client);
         return queue != null && queue.size() == client.session().unanswered();
     }
@@ -126,16 +126,16 @@ final class CommandExecutor {
     /** See {@link RedisClient#resume}. */
     void resume(RedisClient client) {
         Backend backend = backends.apply(loop.table());
-        if (!isDue(client)) {
+        if (!canResume(client)) {
             return;
         }
         SortedSet<Command> queue = Objects.requireNonNull(waiting.remove(client));
-        client.session().memory().count(); // from here on the connections to the nodes hold them
-        int behind = queue.size();
+        client.session().memory().update(); // from now on, the requests are charged to the node connections
+        int remaining = queue.size();
         for (Command command : queue) {
             // A later command that is not in the queue may have been executed.
-            boolean overtaken = client.lastCommand() - command.number() != --behind
-                    && (!backend.mayReorderReads() || client.lastWrite() >= command.number());
+            boolean overtaken = client.lastCommand() - command.sequence() != --remaining
+                    && (!backend.mayReorderReads() || client.lastWrite() >= command.sequence());
             Failure failure = command.firstFailure();
             if (failure != null && overtaken) {
                 command.request().release();
@@ -155,7 +155,8 @@ final class CommandExecutor {
         return queue == null
                 ? 0
                 : queue.stream()
-                        .mapToLong(each -> Pieces.weight(each.request().frame()))
+                        .mapToLong(command ->
+                                ReadBuffers.retainedBytes(command.request().frame()))
                         .sum();
     }
 }

@@ -3,14 +3,14 @@ package dev.clockwise.router.command;
 import dev.clockwise.router.route.MultiKeyRule;
 
 /**
- * How far a listener goes to look like one server.
+ * Options that make the router behave more like a single Redis server.
  *
- * @param together which keys one command may have that is not cut by its keys
- * @param splitTransactions whether a transaction without WATCH may have keys of several nodes. It is atomic at each node only
- * @param exactSubscribers whether each subscriber has its own connections to the nodes, which then count it
+ * @param multiKeyRule which keys may be combined in a command that cannot be split
+ * @param splitTransactions whether a transaction without WATCH may span nodes; it is then atomic only within each node
+ * @param exactSubscribers whether each subscriber gets its own node connections, so that subscriber counts are exact
  */
-public record Compatibility(MultiKeyRule together, boolean splitTransactions, boolean exactSubscribers) {
+public record Compatibility(MultiKeyRule multiKeyRule, boolean splitTransactions, boolean exactSubscribers) {
 
-    /** Keys with one tag, transactions at one node, and shared subscriptions. */
+    /** Multi-key commands need a common hash tag, transactions use one node, and subscriptions are shared. */
     public static final Compatibility DEFAULT = new Compatibility(MultiKeyRule.SAME_TAG, false, false);
 }

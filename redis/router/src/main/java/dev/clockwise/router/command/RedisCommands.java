@@ -2,73 +2,85 @@ package dev.clockwise.router.command;
 
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.command.blocking.BlockingCommands;
-import dev.clockwise.router.command.session.Clients;
+import dev.clockwise.router.command.session.AuthCommands;
+import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.command.session.LocalCommands;
-import dev.clockwise.router.command.session.Login;
 import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
-import dev.clockwise.router.node.Memory;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The entry point for one event loop's clients: classifies and checks each request, and gives it to the {@link CommandExecutor}. Used in that loop. */
+/**
+ * The entry point for the requests of one event loop's clients. Classifies and validates each request, and passes it to
+ * the {@link CommandExecutor}. Confined to that event loop.
+ */
 public final class RedisCommands {
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final CommandExecutor executor;
     private final BlockingCommands blocking;
-    private final Clients clients;
-    private final Admission admission;
-    private final LearnedCommands learned;
+    private final ClientRegistry clients;
+    private final ClientPolicy clientPolicy;
+    private final CommandDiscovery discovery;
     private final Sampler sampler;
-    private final Set<RedisClient> here = new LinkedHashSet<>();
+    private final Set<RedisClient> localClients = new LinkedHashSet<>();
 
     /** {@code backends} returns the backend of a table, and is called in the event loop. */
     public RedisCommands(
-            FleetLoop loop, Function<RoutingTable, Backend> backends, Admission admission, SharedParts shared) {
+            FleetLoop loop,
+            Function<RoutingTable, Backend> backends,
+            ClientPolicy clientPolicy,
+            SharedCommandState shared) {
         this.loop = loop;
         this.backends = backends;
-        this.learned = shared.learned();
+        this.discovery = shared.discovery();
         this.clients = shared.clients();
-        this.admission = admission;
+        this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
         this.blocking = new BlockingCommands(loop);
-        LocalCommands local = new LocalCommands(clients, new Login(admission.users(), learned::version));
+        LocalCommands local = new LocalCommands(clients, new AuthCommands(clientPolicy.users(), discovery::version));
         CommandDispatcher dispatcher = new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends));
         this.executor = new CommandExecutor(loop, backends, dispatcher, shared.waits());
-        loop.routes(new RouteRevalidator(backends, learned));
-        loop.watch(this::tableChanged);
+        loop.setRouteValidator(new RouteRevalidator(backends, discovery));
+        loop.watch(this::onTableChanged);
     }
 
-    private void tableChanged(RoutingTable now) {
-        Planner planner = backends.apply(now).planner();
-        List.copyOf(here).forEach(client -> client.transaction().tableChanged(planner));
-        blocking.tableChanged(planner);
+    private void onTableChanged(RoutingTable table) {
+        RoutePlanner planner = backends.apply(table).planner();
+        List.copyOf(localClients).forEach(client -> client.transaction().onTableChanged(planner));
+        blocking.onTableChanged(planner);
         executor.resumeAll();
     }
 
-    /** A client has come. {@code limits} bound each of its requests, and {@code sink} takes its replies. */
+    /** Opens a session for a new client, with the given request size limits and reply sink. */
     public ClientSession open(Limits limits, ReplySink sink) {
         return new ClientSession(
-                loop, clients.nextId(), sink, limits, admission.users().areRequired(), admission.rate(), session -> {
-                    ConnectedClient client = new ConnectedClient(session, admission.compatibility());
-                    here.add(client);
+                loop,
+                clients.nextId(),
+                sink,
+                limits,
+                clientPolicy.users().isAuthRequired(),
+                clientPolicy.maxCommandsPerSecond(),
+                session -> {
+                    ConnectedClient client = new ConnectedClient(session, clientPolicy.compatibility());
+                    localClients.add(client);
                     clients.add(client);
                     return client;
                 });
@@ -79,44 +91,49 @@ public final class RedisCommands {
         RoutingTable table = loop.table();
         Backend backend = backends.apply(table);
         ClientSession session = client.session();
-        CommandSpec spec = learned.table().find(request);
+        CommandSpec spec = discovery.table().find(request);
         boolean queued = client.transaction().isOpen();
-        Treatment treatment = spec == null
-                ? Treatment.REFUSED
-                : queued && !LocalCommands.isEnd(spec) ? Treatment.TRANSACTION : spec.treatment(request);
+        RoutingMode treatment = spec == null
+                ? RoutingMode.REFUSED
+                : queued && !LocalCommands.bypassesTransaction(spec)
+                        ? RoutingMode.TRANSACTION
+                        : spec.routingMode(request);
         boolean smallRead = spec != null && isSmallRead(spec, treatment, request);
-        // A new version may reach the same server on another connection. There a request could overtake earlier ones.
+        // A new routing table may use a different connection to the same server, on which this request could overtake
+        // earlier ones.
         if (session.inFlight() > 0
-                && (client.servedBy != table.generation()
-                        || (spec != null && !queued && isServedAlone(backend, spec, treatment))
+                && (client.lastGeneration != table.generation()
+                        || (spec != null && !queued && requiresEmptyPipeline(backend, spec, treatment))
                         || (!smallRead && session.expectsLargeReplies()))) {
             return false;
         }
-        client.servedBy = table.generation();
+        client.lastGeneration = table.generation();
         PendingReply pending = session.nextReply();
-        String refusal = spec == null ? unknown(session, request) : refusal(client, backend, spec, request);
-        if (spec == null || !refusal.isEmpty()) {
+        String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
+        if (spec == null || !error.isEmpty()) {
             request.release();
-            client.transaction().spoil();
-            pending.error(refusal);
+            client.transaction().markAborted();
+            pending.error(error);
             return true;
         }
         if (smallRead) {
-            pending.onlyReads(request.frame());
+            pending.allowPostponing(request.frame());
         }
-        sampler.see(backend.planner(), spec, request);
+        sampler.onCommand(backend.planner(), spec, request);
         executor.execute(client, new Command(client, spec, treatment, request, pending), backend);
         return true;
     }
 
-    private static boolean isSmallRead(CommandSpec spec, Treatment treatment, Request request) {
+    private static boolean isSmallRead(CommandSpec spec, RoutingMode treatment, Request request) {
         return spec.kind() == CommandKind.READ
-                && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT || treatment == Treatment.ELEMENT_SCAN)
-                && request.frame().readableBytes() < Memory.STEP;
+                && (treatment == RoutingMode.KEYED
+                        || treatment == RoutingMode.SPLIT
+                        || treatment == RoutingMode.ELEMENT_SCAN)
+                && request.frame().readableBytes() < MemoryBudget.GRANULARITY_BYTES;
     }
 
-    /** Whether a command changes the connection, or goes another way than the commands before it. */
-    private static boolean isServedAlone(Backend backend, CommandSpec spec, Treatment treatment) {
+    /** Returns whether a command changes connection state or uses a different node connection than earlier commands. */
+    private static boolean requiresEmptyPipeline(Backend backend, CommandSpec spec, RoutingMode treatment) {
         return switch (treatment) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
@@ -125,38 +142,41 @@ public final class RedisCommands {
         };
     }
 
-    private String unknown(ClientSession session, Request request) {
+    private String unknownCommandError(ClientSession session, Request request) {
         // A web page can make a browser send commands as lines of an HTTP request.
-        if (request.is(0, "post") || request.is(0, "host:")) {
-            session.end();
-            return "ERR HTTP is not spoken here: the connection is closed, and nothing more is read";
+        if (request.argumentEquals(0, "post") || request.argumentEquals(0, "host:")) {
+            session.closeGracefully();
+            return "ERR this is a Redis port, not an HTTP port: closing the connection";
         }
-        return learned.table().unknown(request);
+        return discovery.table().unknownCommandError(request);
     }
 
-    /** Why this client may not send the command now; empty if it may. */
-    private String refusal(RedisClient client, Backend backend, CommandSpec spec, Request request) {
-        if (!spec.accepts(request.arguments())) {
+    /** Returns the error if this client may not run the command now, or an empty string. */
+    private String validate(RedisClient client, Backend backend, CommandSpec spec, Request request) {
+        if (!spec.accepts(request.argumentCount())) {
             return spec.arityError();
         }
-        if (!client.session().requests().isLoggedIn() && !Login.isOpen(spec)) {
-            return Login.REQUIRED;
+        if (!client.session().requests().isLoggedIn() && !AuthCommands.isAllowedBeforeAuth(spec)) {
+            return AuthCommands.NOAUTH_ERROR;
         }
-        if (spec.treatment() == Treatment.EVERY
+        if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")
-                && !admission.slowlogUsers().contains(client.user())) {
+                && !clientPolicy.slowlogUsers().contains(client.user())) {
             return "NOPERM user " + client.user()
                     + " may not use SLOWLOG, which shows other clients' arguments: add the"
                     + " user to slowlogUsers in the server document, or run clockwise up --allow-slowlog";
         }
-        return backend.supports(spec) ? client.subscriptions().refusal(spec) : spec.refusal();
+        return backend.supports(spec) ? client.subscriptions().checkAllowed(spec) : spec.refusalError();
     }
 
     /** Connects a client's session to the executor of this event loop. */
     private final class ConnectedClient extends RedisClient implements ClientSession.Handler {
 
-        /** The table generation of its last request. A held request may be sent later, but none follows it meanwhile. */
-        private long servedBy;
+        /**
+         * The routing table generation of the client's last request. A held request may be sent under a later one, but
+         * the client is paused until then.
+         */
+        private long lastGeneration;
 
         ConnectedClient(ClientSession session, Compatibility compatibility) {
             super(session, compatibility.splitTransactions(), compatibility.exactSubscribers());
@@ -188,31 +208,31 @@ public final class RedisCommands {
         }
 
         @Override
-        public boolean isListening() {
-            return subscriptions().areAny();
+        public boolean isSubscribed() {
+            return subscriptions().isSubscribed();
         }
 
         @Override
-        public void progressed() {
+        public void onRepliesCompleted() {
             onProgress();
             executor.resumeSoon(this);
         }
 
         @Override
-        public void throttled() {
-            clients.paused();
+        public void onThrottled() {
+            clients.recordThrottle();
         }
 
         @Override
-        public void inputEnded() {
-            blocking.inputEnded(this);
+        public void onInputClosed() {
+            blocking.onInputClosed(this);
         }
 
         @Override
-        public void closed() {
-            here.remove(this);
+        public void onClosed() {
+            localClients.remove(this);
             clients.remove(this);
-            blocking.left(this);
+            blocking.onClientClosed(this);
             close();
         }
     }

@@ -2,13 +2,13 @@ package dev.clockwise.router.command;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
-import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.KeyPolicy;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.command.CommandKind;
@@ -19,11 +19,15 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;
 
-/** Judges a command that still waits for its connection when the table changes. In doubt it says no. Used in one event loop. */
-record RouteRevalidator(Function<RoutingTable, Backend> backends, LearnedCommands learned) implements FleetLoop.Routes {
+/**
+ * Checks whether a command that is still waiting for its connection is routed correctly under a new routing table.
+ * Uncertain cases count as incorrect. Confined to one event loop.
+ */
+record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscovery discovery)
+        implements FleetLoop.RouteValidator {
 
     @Override
-    public boolean lead(RoutingTable table, ByteBuf frame, Node node) {
+    public boolean isStillValid(RoutingTable table, ByteBuf frame, Node node) {
         ByteBuf bytes = frame.duplicate();
         Request request = null;
         try {
@@ -40,15 +44,15 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, LearnedCommand
         }
     }
 
-    private boolean lead(Planner planner, Request request, Node node) {
-        CommandSpec spec = learned.table().find(request);
-        // Copies are arranged when a command is planned, and the older table may have had no replicas.
+    private boolean lead(RoutePlanner planner, Request request, Node node) {
+        CommandSpec spec = discovery.table().find(request);
+        // Replication is set up when a command is planned, and the older table may not have had replicas.
         if (spec == null || planner.needsConfirmation(spec)) {
             return false;
         }
         List<byte[]> keys = planner.keysOf(spec, request);
-        KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.STAY;
-        return switch (spec.treatment()) {
+        KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.PINNED;
+        return switch (spec.routingMode()) {
             case EVERY, SCAN -> false;
             case CHANNEL -> Endpoint.of(planner.channelNode(spec, request)).equals(Endpoint.of(node));
             default ->

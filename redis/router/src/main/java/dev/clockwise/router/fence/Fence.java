@@ -2,7 +2,7 @@ package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -14,34 +14,36 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The version below which a server lets no router or mover in. It is kept under a reserved key as {@code VERSION RUN CHECK}.
+ * A fence is the minimum topology version that a router or mover must have to use a server. It is stored on the server
+ * under a reserved key, as {@code VERSION RUN_ID CHECKSUM}.
  *
- * <p>The run id shows whether the server was restarted since, perhaps with an old fence. The check digits distinguish a true fence
- * from what a client's script wrote. Any other value counts as no fence. Only {@link FenceCheck#keep} removes a value with
- * right check digits. Stateless.
+ * <p>The run id reveals a restart, after which the stored fence may be outdated. The checksum distinguishes a valid
+ * fence from a value written by a client's script; an invalid value is treated as no fence. Only
+ * {@link FenceCheck#repair} removes a valid one.
  */
 public final class Fence {
 
-    /** The key under which a server keeps it. No client may use it. */
+    /** The reserved key that holds the fence. */
     public static final String KEY = "clockwise:fence";
 
-    /** The version of a value that is no true fence. */
+    /** The version reported for a missing or invalid fence. */
     public static final long NONE = -1;
 
-    /** Begins the value while somebody is about to write a fence. */
-    static final String CLAIM = "claim ";
+    /** The prefix of the placeholder value that is stored while a lost fence is being restored. */
+    static final String CLAIM_PREFIX = "claim ";
 
-    private static final Pattern FORM = Pattern.compile("((0|[1-9][0-9]{0,18}) [!-~]+) (\\S+)");
+    private static final Pattern FORMAT = Pattern.compile("((0|[1-9][0-9]{0,18}) [!-~]+) (\\S+)");
 
     /**
-     * Takes the new fence, and a claim or nothing. Returns the key's value after the call.
+     * Raises the fence. The arguments are the new value and an optional claim; the result is the key's value afterward.
      *
-     * <p>A lost fence may have been higher than the caller knows. So the caller first gets a claim, and then asks the store.
-     * If the claim is still there after that, nobody has raised the fence meanwhile.
+     * <p>A lost fence may have been higher than the caller's version. The caller therefore first obtains a claim, and
+     * then reads the topology store. If the claim is unchanged afterward, the fence was not raised in between.
      *
-     * <p>A full server refuses {@code SET}, unless the script has written before. {@code PERSIST} is such a write.
+     * <p>A server at {@code maxmemory} rejects {@code SET} unless the script has already written, which is why
+     * {@code PERSIST} comes first.
      */
-    private static final String RAISE = """
+    private static final String RAISE_SCRIPT = """
             -- clockwise:fence
             local function set(value) redis.pcall('PERSIST', KEYS[1]) redis.call('SET', KEYS[1], value) return value end
             local found = redis.pcall('GETRANGE', KEYS[1], 0, 99)
@@ -58,89 +60,91 @@ public final class Fence {
             end
             return found == ARGV[2] and set(ARGV[1]) or found""";
 
-    /** Takes the expected value and the new one. Returns the key's value after the call. */
-    private static final String REPLACE = """
+    /** Compare-and-set. The arguments are the expected and the new value; the result is the key's value afterward. */
+    private static final String REPLACE_SCRIPT = """
             local found = redis.call('GETRANGE', KEYS[1], 0, 99)
             if found ~= ARGV[1] then return found end
             redis.pcall('PERSIST', KEYS[1]) redis.call('SET', KEYS[1], ARGV[2]) return ARGV[2]""";
 
-    private static final int MOST_CLAIMS = 3;
+    private static final int MAX_CLAIMS = 3;
 
     private Fence() {}
 
-    /** The value of a true fence at the server with this run id. */
-    public static String text(long version, String runId) {
-        String facts = version + " " + runId;
-        return facts + " " + checkDigits(facts);
+    /** Returns the fence value for a version and a server's run id. */
+    public static String encode(long version, String runId) {
+        String payload = version + " " + runId;
+        return payload + " " + checksum(payload);
     }
 
-    /** The version in a value of the key; {@link #NONE} if it is no true fence. */
+    /** Returns the version in a fence value, or {@link #NONE} if the value is invalid. */
     public static long versionOf(String text) {
-        Matcher form = FORM.matcher(text);
-        if (!form.matches() || !form.group(3).equals(checkDigits(form.group(1)))) {
+        Matcher matcher = FORMAT.matcher(text);
+        if (!matcher.matches() || !matcher.group(3).equals(checksum(matcher.group(1)))) {
             return NONE;
         }
-        return Math.max(NONE, Long.parseUnsignedLong(form.group(2)));
+        return Math.max(NONE, Long.parseUnsignedLong(matcher.group(2)));
     }
 
-    private static String checkDigits(String facts) {
+    private static String checksum(String payload) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(Words.word(facts)), 0, 4);
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-1").digest(RespConversions.toArgument(payload)), 0, 4);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Java offers no SHA-1", e);
         }
     }
 
     /**
-     * Raises the fence to a version that is published. Call it in the connection's event loop. It asks the store only if the
-     * server has no true fence of its present run.
+     * Raises the fence to a published version. Reads the topology store only if the server has no valid fence for its
+     * current run id. Must be called in the connection's event loop.
      *
-     * @return the fence after the call, which is higher if somebody has published since
+     * @return the resulting fence, which is higher than {@code version} if a newer version has been published
      */
     public static CompletableFuture<Long> raise(NodeConnection connection, long version) {
         if (!(connection.lastStep() instanceof Fencing fencing)) {
-            throw new IllegalArgumentException("only a connection that obeys fences can raise one");
+            throw new IllegalArgumentException("raising a fence requires a connection with a fencing handshake");
         }
         return connection
                 .connectNow()
                 .thenCompose(
-                        greeted -> new Raising(NodeClient.over(connection), fencing::storedVersion, connection.runId())
-                                .to(version));
+                        connected -> new Raiser(NodeClient.over(connection), fencing::storedVersion, connection.runId())
+                                .raiseTo(version));
     }
 
-    /** What is needed to raise the fence of one server. */
-    record Raising(NodeClient server, Supplier<CompletableFuture<Long>> store, String runId) {
+    /** Raises the fence of one server. */
+    record Raiser(NodeClient server, Supplier<CompletableFuture<Long>> store, String runId) {
 
-        CompletableFuture<Long> to(long version) {
-            return to(version, "", MOST_CLAIMS);
+        CompletableFuture<Long> raiseTo(long version) {
+            return raiseTo(version, "", MAX_CLAIMS);
         }
 
-        private CompletableFuture<Long> to(long version, String claim, int claimsLeft) {
-            byte[][] words = Words.command("EVAL", RAISE, 1, KEY, text(version, runId), claim);
-            return server.ask(words).thenApply(Fence::textOf).thenCompose(found -> {
+        private CompletableFuture<Long> raiseTo(long version, String claim, int claimsLeft) {
+            byte[][] arguments = RespConversions.command("EVAL", RAISE_SCRIPT, 1, KEY, encode(version, runId), claim);
+            return server.execute(arguments).thenApply(Fence::textOf).thenCompose(found -> {
                 long fence = versionOf(found);
                 if (fence >= version) {
                     return CompletableFuture.completedFuture(fence);
                 }
                 if (claimsLeft == 0) {
-                    throw new IllegalStateException("the fence does not stay: look for a script that writes " + KEY);
+                    throw new IllegalStateException(
+                            "the fence keeps being overwritten: look for a script that writes " + KEY);
                 }
-                return store.get().thenCompose(stored -> to(Math.max(version, stored), found, claimsLeft - 1));
+                return store.get().thenCompose(stored -> raiseTo(Math.max(version, stored), found, claimsLeft - 1));
             });
         }
     }
 
-    /** The command that reads it. A forged value may be huge, so only its beginning is read. */
-    public static byte[][] reading() {
-        return Words.command("GETRANGE", KEY, "0", "99");
+    /** Returns the command that reads the fence. It reads only a prefix, because a forged value may be very large. */
+    public static byte[][] readCommand() {
+        return RespConversions.command("GETRANGE", KEY, "0", "99");
     }
 
-    /** The command that writes another value, if the fence is still as expected. */
-    static byte[][] replacing(String expected, String value) {
-        return Words.command("EVAL", REPLACE, "1", KEY, expected, value);
+    /** Returns the command that replaces the fence if it still has the expected value. */
+    static byte[][] replaceCommand(String expected, String value) {
+        return RespConversions.command("EVAL", REPLACE_SCRIPT, "1", KEY, expected, value);
     }
 
-    /** The text of a reply; empty if it has none. */
+    /** Returns a string reply as text, or an empty string for any other reply. */
     static String textOf(Value reply) {
         return reply instanceof Value.Text text ? new String(text.bytes(), StandardCharsets.UTF_8) : "";
     }

@@ -1,205 +1,232 @@
 package dev.clockwise.router.fence;
 
+import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.Role;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the lowest version that a server lets in: by its {@link Fence}, or else by the store. Used in one event loop. */
+/**
+ * Determines the minimum topology version for a server from its {@link Fence}, or from the topology store if the fence
+ * is missing, and repairs the fence. Confined to one event loop.
+ */
 final class FenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
     private final Fencing fencing;
     private final Handshake handshake;
-    private final String found;
+    private final String rawValue;
     private final long fence;
 
-    private FenceCheck(Fencing fencing, Handshake handshake, String found) {
+    private FenceCheck(Fencing fencing, Handshake handshake, String rawValue) {
         this.fencing = fencing;
         this.handshake = handshake;
-        this.found = found;
-        this.fence = Fence.versionOf(found);
+        this.rawValue = rawValue;
+        this.fence = Fence.versionOf(rawValue);
     }
 
-    /** Reads the fence, and reports the result to the handshake. The name must have been sent before. */
-    static void obey(Fencing fencing, Handshake handshake) {
-        CompletableFuture<?> unused = read(fencing, handshake).whenComplete((check, problem) -> {
+    /**
+     * Reads the fence and accepts or rejects the handshake. The connection's client name must already have been sent.
+     */
+    static void enforce(Fencing fencing, Handshake handshake) {
+        CompletableFuture<?> unused = read(fencing, handshake).whenComplete((check, error) -> {
             if (handshake.isClusterNode()
-                    || (problem != null && NodeClient.Failed.of(problem).error().startsWith("MOVED "))) {
+                    || (error != null
+                            && NodeClient.CommandFailure.of(error).error().startsWith("MOVED "))) {
                 handshake.refuse(
                         "it is a node of a Redis Cluster: use cluster://" + handshake.address() + " as the topology");
-            } else if (problem != null) {
-                refuse(handshake, NodeClient.Failed.of(problem));
-            } else if (handshake.role() == Role.ONLOOKER) {
+            } else if (error != null) {
+                refuse(handshake, NodeClient.CommandFailure.of(error));
+            } else if (handshake.role() == ConnectionRole.OBSERVER) {
                 handshake.accept();
-            } else if (check.isOfThisRun()) {
-                fencing.fencedAt(handshake, check.fence);
+            } else if (check.matchesRunId()) {
+                fencing.applyFence(handshake, check.fence);
             } else {
-                check.askStore();
+                check.checkAgainstStore();
             }
         });
     }
 
-    /** Writes the fence again if it was flushed, evicted or forged, over a connection that serves. */
-    static CompletableFuture<?> keep(Fencing fencing, Handshake handshake) {
+    /** Rewrites the fence over an established connection if it was flushed, evicted or forged. */
+    static CompletableFuture<?> repair(Fencing fencing, Handshake handshake) {
         return read(fencing, handshake)
-                .thenCompose(check -> check.isInOrder()
+                .thenCompose(check -> check.isHealthy()
                         ? CompletableFuture.completedFuture(check.fence)
                         : fencing.storedVersion().thenCompose(check::correct));
     }
 
-    private boolean isInOrder() {
+    private boolean isHealthy() {
         return fence <= handshake.version() && !needsWriting();
     }
 
-    /** A router on a file needs no fence for itself. A claim is finished too: the connection that has set it may be gone. */
+    /**
+     * Returns whether the fence must be rewritten. With a file store, a missing fence is fine. A leftover claim is
+     * always replaced, because its owner may have disconnected.
+     */
     private boolean needsWriting() {
         return fencing.hasRemoteStore()
-                ? fence == Fence.NONE || !(hidesRun() || isOfThisRun())
-                : fence == Fence.NONE && !found.isEmpty();
+                ? fence == Fence.NONE || !(isRunIdUnknown() || matchesRunId())
+                : fence == Fence.NONE && !rawValue.isEmpty();
     }
 
     /**
-     * A mover publishes before it raises. So a fence above the store is forged, or the store was restored. A mover also kills
-     * older connections before it switches. So no keys have moved if this connection can still empty the fence.
+     * Repairs the fence given the store's version. A mover publishes before it raises a fence, so a fence above the
+     * store's version is forged, or the store was restored from a backup. A mover also kills outdated connections
+     * before the cutover, so no keys have moved if this connection is still able to clear the fence.
      */
-    private CompletableFuture<Long> correct(long stored) {
-        long newest = Math.max(stored, handshake.version());
+    private CompletableFuture<Long> correct(long storeVersion) {
+        long newest = Math.max(storeVersion, handshake.version());
         if (fence <= newest) {
-            return write(stored);
+            return write(storeVersion);
         }
         if (!fencing.hasRemoteStore()) {
             return lowerTo(newest);
         }
-        // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
-        return handshake.client().ask(Fence.replacing(found, "")).thenCompose(after -> {
+        // Clear rather than lower it, because a mover may have raised it in the meantime. Restoring a cleared fence
+        // rereads the store.
+        return handshake.client().execute(Fence.replaceCommand(rawValue, "")).thenCompose(after -> {
             if (!Fence.textOf(after).isEmpty()) {
-                return CompletableFuture.completedFuture(stored);
+                return CompletableFuture.completedFuture(storeVersion);
             }
             warnForged();
-            return new FenceCheck(fencing, handshake, "").write(stored);
+            return new FenceCheck(fencing, handshake, "").write(storeVersion);
         });
     }
 
     /**
-     * A file may be a late copy, so its version proves nothing. But a mover stays connected from its fence to its kills. One
-     * that comes after the list must change the fence for its hold.
+     * Lowers the fence if no mover is connected. A topology file may be an outdated copy, so its version cannot be
+     * trusted. However, a mover stays connected from raising the fence until it kills outdated connections, and a mover
+     * that connects after CLIENT LIST raises the fence again for its hold.
      */
     private CompletableFuture<Long> lowerTo(long version) {
         return handshake.client().clients("TYPE", "normal").thenCompose(clients -> {
             if (clients.stream().anyMatch(client -> client.name().isMover())) {
                 return CompletableFuture.completedFuture(fence);
             }
-            String lower = Fence.text(version, handshake.runId());
-            return handshake.client().ask(Fence.replacing(found, lower)).thenApply(after -> {
-                if (Fence.textOf(after).equals(lower)) {
-                    warnForged();
-                }
-                return version;
-            });
+            String lower = Fence.encode(version, handshake.runId());
+            return handshake
+                    .client()
+                    .execute(Fence.replaceCommand(rawValue, lower))
+                    .thenApply(after -> {
+                        if (Fence.textOf(after).equals(lower)) {
+                            warnForged();
+                        }
+                        return version;
+                    });
         });
     }
 
     private static CompletableFuture<FenceCheck> read(Fencing fencing, Handshake handshake) {
-        return handshake.client().ask(Fence.reading()).handle((reply, problem) -> {
-            if (problem != null && !NodeClient.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
-                throw NodeClient.Failed.of(problem);
+        return handshake.client().execute(Fence.readCommand()).handle((reply, error) -> {
+            if (error != null && !NodeClient.CommandFailure.of(error).error().startsWith("WRONGTYPE ")) {
+                throw NodeClient.CommandFailure.of(error);
             }
-            return new FenceCheck(fencing, handshake, problem == null ? Fence.textOf(reply) : "no string");
+            return new FenceCheck(fencing, handshake, error == null ? Fence.textOf(reply) : "not a string");
         });
     }
 
-    private static void refuse(Handshake handshake, NodeClient.Failed failed) {
-        if (!failed.wasAnswered()) {
+    private static void refuse(Handshake handshake, NodeClient.CommandFailure failed) {
+        if (!failed.isErrorReply()) {
             return; // the connection reports why it was lost
         }
         if (failed.error().startsWith("BUSY ")) {
-            handshake.busy();
+            handshake.refuseAsBusy();
         } else if (failed.error().startsWith("NOAUTH ")) {
             handshake.refuse(
                     handshake.address().group() != null
-                            ? "it wants a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
-                            : "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
+                            ? "it requires a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
+                            : "it requires a password: write redis://:PASSWORD@HOST:PORT, or"
+                                    + " redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
-            handshake.refuse("it does not report its fence (GETRANGE " + Fence.KEY + " answered -"
-                    + Failure.shown(failed.error()) + ")");
+            handshake.refuse("its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
+                    + Failure.sanitize(failed.error()) + ")");
         }
     }
 
-    /** Only such a fence is surely the highest that the server ever had. */
-    private boolean isOfThisRun() {
-        return fence != Fence.NONE && !hidesRun() && found.equals(Fence.text(fence, handshake.runId()));
+    /**
+     * Returns whether the fence was written since the server's last restart. Only then is it certain to be the highest
+     * so far.
+     */
+    private boolean matchesRunId() {
+        return fence != Fence.NONE && !isRunIdUnknown() && rawValue.equals(Fence.encode(fence, handshake.runId()));
     }
 
-    private boolean hidesRun() {
-        return handshake.runId().equals(Handshake.UNKNOWN_RUN);
+    private boolean isRunIdUnknown() {
+        return handshake.runId().equals(Handshake.UNKNOWN_RUN_ID);
     }
 
     private boolean isForged() {
-        return fence == Fence.NONE && !found.isEmpty() && !found.startsWith(Fence.CLAIM);
+        return fence == Fence.NONE && !rawValue.isEmpty() && !rawValue.startsWith(Fence.CLAIM_PREFIX);
     }
 
-    /** No fence was ever above the version that the store has now. */
-    private void askStore() {
+    /** Uses the store's current version, which is an upper bound for any fence. */
+    private void checkAgainstStore() {
         CompletableFuture<?> unused = fencing.storedVersion()
                 .thenCompose(this::write)
-                .whenComplete((stored, problem) -> {
-                    if (problem == null) {
-                        fencing.fencedAt(handshake, Math.max(fence, stored));
+                .whenComplete((storeVersion, error) -> {
+                    if (error == null) {
+                        fencing.applyFence(handshake, Math.max(fence, storeVersion));
                     } else {
-                        withoutStore();
+                        onStoreUnavailable();
                     }
                 });
     }
 
-    /** A remote store may be unreachable for this router alone, while a mover reaches it. A file is unreachable for all. */
-    private void withoutStore() {
-        if (handshake.role() == Role.MOVER || (fencing.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
+    /**
+     * Handles an unreadable store. A mover may still reach a remote store that this router cannot, whereas a file is
+     * unreadable for both.
+     */
+    private void onStoreUnavailable() {
+        if (handshake.role() == ConnectionRole.MOVER
+                || (fencing.hasRemoteStore() && !(isRunIdUnknown() && fence != Fence.NONE))) {
             handshake.refuse("it has lost its fence, and the store of the topology cannot be read:"
                     + " new connections wait for the store, because keys may have moved");
         } else {
             CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.highestFenceIfUnreadable())
-                    .thenAccept(known -> fencing.fencedAt(handshake, Math.max(fence, known)));
+                    .thenAccept(known -> fencing.applyFence(handshake, Math.max(fence, known)));
         }
     }
 
-    /** A router writes the fence for the time when its store is unreachable, or to correct it. Returns {@code stored}, and never fails. */
-    private CompletableFuture<Long> write(long stored) {
-        if (!needsWriting() || handshake.role() != Role.ROUTER) {
-            return CompletableFuture.completedFuture(stored);
+    /**
+     * Writes the fence if needed, so that connections can be admitted during a store outage. Always completes with
+     * {@code storeVersion}.
+     */
+    private CompletableFuture<Long> write(long storeVersion) {
+        if (!needsWriting() || handshake.role() != ConnectionRole.ROUTER) {
+            return CompletableFuture.completedFuture(storeVersion);
         }
         if (isForged()) {
             warnForged();
         }
-        return new Fence.Raising(handshake.client(), fencing::storedVersion, handshake.runId())
-                .to(stored)
-                .handle((raised, problem) -> {
-                    if (problem != null && problem.getCause() instanceof NodeClient.Failed failed) {
-                        warnUnwritten(failed);
+        return new Fence.Raiser(handshake.client(), fencing::storedVersion, handshake.runId())
+                .raiseTo(storeVersion)
+                .handle((raised, error) -> {
+                    if (error != null && error.getCause() instanceof NodeClient.CommandFailure failed) {
+                        warnWriteFailed(failed);
                     }
-                    return stored;
+                    return storeVersion;
                 });
     }
 
     private void warnForged() {
-        if (fencing.isNews(handshake, found)) {
+        if (fencing.shouldWarn(handshake, rawValue)) {
             LOG.warn(
-                    "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
+                    "the fence at {} is invalid ({}) and will be replaced; look for a script that writes {}",
                     handshake.address(),
-                    Failure.shown(found),
+                    Failure.sanitize(rawValue),
                     Fence.KEY);
         }
     }
 
-    private void warnUnwritten(NodeClient.Failed failed) {
-        if (failed.wasAnswered() && fencing.isNews(handshake, failed.error())) {
+    private void warnWriteFailed(NodeClient.CommandFailure failed) {
+        if (failed.isErrorReply() && fencing.shouldWarn(handshake, failed.error())) {
             LOG.warn(
-                    "the fence at {} cannot be written ({}), so each new connection asks the store: allow +eval +time +set on {}",
+                    "the fence at {} cannot be written ({}), so each new connection must read the"
+                            + " topology store: allow +eval +time +set on {}",
                     handshake.address(),
-                    Failure.shown(failed.error()),
+                    Failure.sanitize(failed.error()),
                     Fence.KEY);
         }
     }

@@ -1,8 +1,8 @@
 package dev.clockwise.router.fence;
 
+import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.Role;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import io.netty.channel.EventLoop;
@@ -16,39 +16,42 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** The step of the handshake that admits a channel only if its version passes the server's {@link Fence}. Used in one event loop. */
+/**
+ * The handshake step that admits a connection only if its topology version is at least the server's {@link Fence}.
+ * Confined to one event loop.
+ */
 public final class Fencing implements Handshake.Step {
     /** The start of the reason for refusing a server that has seen a newer topology. */
     public static final String FENCED = "it is fenced at version ";
 
-    /** How often a router behind a fence looks whether its new table is there. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** How often a fenced-out connection checks whether the new routing table has arrived. */
+    private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final int MOST_WARNINGS = 1000;
+    private static final int MAX_WARNINGS = 1000;
 
     private final TopologySource source;
     private final EventLoop loop;
     private final NodeOptions options;
-    private final Consumer<Handshake> before;
+    private final Consumer<Handshake> preCheck;
     private final Set<String> warnings = new HashSet<>();
 
     /** The highest fence that any event loop of this process has found above its version. */
     private final AtomicLong highestFence;
 
-    /** The source is asked when a node has no fence, or a newer one. */
+    /** Creates the step. The source is read when a server's fence is missing or newer than this process's version. */
     public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
         this(source, loop, options, new AtomicLong(), handshake -> {});
     }
 
-    /** The same, where {@code before} sends its calls first and may refuse the channel. */
+    /** Creates the step with a {@code preCheck}, which sends its commands first and may reject the connection. */
     public Fencing(
             TopologySource source,
             EventLoop loop,
             NodeOptions options,
             AtomicLong highestFence,
-            Consumer<Handshake> before) {
+            Consumer<Handshake> preCheck) {
         this.highestFence = highestFence;
-        this.before = before;
+        this.preCheck = preCheck;
         this.source = source;
         this.loop = loop;
         this.options = options;
@@ -56,86 +59,87 @@ public final class Fencing implements Handshake.Step {
 
     @Override
     public void run(Handshake handshake) {
-        before.accept(handshake);
-        FenceCheck.obey(this, handshake);
+        preCheck.accept(handshake);
+        FenceCheck.enforce(this, handshake);
     }
 
-    /** Writes the fence again if it is lost, so that new connections need no store. */
+    /** Restores a lost fence, so that new connections do not depend on the topology store. */
     @Override
     public CompletableFuture<?> maintain(Handshake handshake) {
-        return FenceCheck.keep(this, handshake);
+        return FenceCheck.repair(this, handshake);
     }
 
-    /** The channel may serve under this version or a higher one. */
-    void fencedAt(Handshake handshake, long fence) {
+    /** Continues the handshake once the server's minimum version is known. */
+    void applyFence(Handshake handshake, long fence) {
         if (fence <= handshake.namedVersion()) {
             handshake.accept();
         } else if (fence <= handshake.version()) {
             handshake.restart(fence);
-        } else if (handshake.role() == Role.MOVER) {
+        } else if (handshake.role() == ConnectionRole.MOVER) {
             handshake.refuse(FENCED + fence + ", and this command works under version " + handshake.namedVersion()
                     + ": the topology has changed");
-        } else if (!handshake.isOver()) {
-            readDocument(handshake, fence);
+        } else if (!handshake.isDone()) {
+            refreshTopology(handshake, fence);
         }
     }
 
     /**
-     * Returns the highest fence that was found, if the source cannot be read; 0 otherwise. A server that has lost its fence
-     * must not let in a router that knows of a newer version. If the source can be read, that fence may have been false.
+     * Returns the highest fence seen so far if the source is unreadable, and 0 otherwise. A router that has seen a
+     * newer fence must not use a server that lost its own. If the source is readable it takes precedence, because that
+     * fence may have been forged.
      */
     CompletableFuture<Long> highestFenceIfUnreadable() {
         return highestFence.get() == 0
                 ? CompletableFuture.completedFuture(0L)
-                : version(source.read()).handle((version, problem) -> problem == null ? 0 : highestFence.get());
+                : version(source.read()).handle((version, error) -> error == null ? 0 : highestFence.get());
     }
 
-    private void readDocument(Handshake handshake, long fence) {
+    private void refreshTopology(Handshake handshake, long fence) {
         highestFence.accumulateAndGet(fence, Math::max);
-        CompletableFuture<?> unused = storedVersion().whenComplete((stored, problem) -> {
-            if (problem == null && stored < fence) {
+        CompletableFuture<?> unused = storedVersion().whenComplete((stored, error) -> {
+            if (error == null && stored < fence) {
                 handshake.refuse(FENCED + fence + ", and the source has version " + stored
                         + " only: publish the newest topology there with version " + fence + " or more;"
                         + " only if no keys were moved, send DEL clockwise:fence to the server itself");
             } else {
-                long patience = problem == null ? 2 * options.connectTimeout().toNanos() : 0;
-                awaitTable(handshake, fence, loop.ticker().nanoTime() + patience);
+                long timeoutNanos = error == null ? 2 * options.connectTimeout().toNanos() : 0;
+                awaitTable(handshake, fence, loop.ticker().nanoTime() + timeoutNanos);
             }
         });
     }
 
-    private void awaitTable(Handshake handshake, long fence, long deadline) {
-        if (handshake.isOver() || fence <= handshake.version()) {
-            fencedAt(handshake, fence);
-        } else if (loop.ticker().nanoTime() - deadline < 0) {
-            Future<?> unused =
-                    loop.schedule(() -> awaitTable(handshake, fence, deadline), LOOK_NANOS, TimeUnit.NANOSECONDS);
+    private void awaitTable(Handshake handshake, long fence, long deadlineNanos) {
+        if (handshake.isDone() || fence <= handshake.version()) {
+            applyFence(handshake, fence);
+        } else if (loop.ticker().nanoTime() - deadlineNanos < 0) {
+            Future<?> unused = loop.schedule(
+                    () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {
-            handshake.refuse(FENCED + fence + ", and this router knows version " + handshake.version()
-                    + " only: it waits until it has the newer topology");
+            handshake.refuse(FENCED + fence + ", but this router only has version " + handshake.version()
+                    + ": waiting for the newer topology");
         }
     }
 
-    /** The version in the store itself. It completes in this loop, and fails if the store stays silent. */
+    /** Reads the latest version from the store, with a timeout. The future completes in this event loop. */
     CompletableFuture<Long> storedVersion() {
         return version(source.readNewest());
     }
 
     private CompletableFuture<Long> version(CompletionStage<Revision> read) {
         CompletableFuture<Long> version = read.toCompletableFuture().thenApply(Revision::version);
-        Duration patience = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
-        Future<?> timer = loop.schedule(() -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
-        return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
+        Duration timeout = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
+        Future<?> timer = loop.schedule(() -> version.cancel(false), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return version.whenCompleteAsync((found, error) -> timer.cancel(false), loop);
     }
 
-    /** Whether others may publish while this process cannot read the store. */
+    /** Returns whether other processes can publish while this one cannot read the store. */
     boolean hasRemoteStore() {
         return source.isRemote();
     }
 
-    /** Whether this loop has not given this warning about the server lately. */
-    boolean isNews(Handshake handshake, String warning) {
-        if (warnings.size() == MOST_WARNINGS) {
+    /** Records a warning, and returns false if it was recently logged for the same server. */
+    boolean shouldWarn(Handshake handshake, String warning) {
+        if (warnings.size() == MAX_WARNINGS) {
             warnings.clear();
         }
         return warnings.add(handshake.address() + " " + warning);

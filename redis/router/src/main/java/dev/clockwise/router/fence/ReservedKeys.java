@@ -1,16 +1,15 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import java.util.Arrays;
 import java.util.List;
 
-/** The keys that Clockwise keeps for itself at each server. Clients neither see them nor use them. Stateless. */
+/** The keys that Clockwise uses internally on each server. Clients can neither list nor access them. */
 public final class ReservedKeys {
 
-    /** The state of replication. The other keys of replication begin with this name. */
+    /** The key of the replication state, and the prefix of the other replication keys. */
     public static final String REPLICATION = "clockwise:replication";
 
-    /** All of them. */
     public static final List<String> ALL = List.of(
             Fence.KEY,
             REPLICATION,
@@ -19,17 +18,18 @@ public final class ReservedKeys {
             REPLICATION + ":floors",
             REPLICATION + ":scratch");
 
-    private static final byte[][] NAMES = ALL.stream().map(Words::word).toArray(byte[][]::new);
+    private static final byte[][] NAMES =
+            ALL.stream().map(RespConversions::toArgument).toArray(byte[][]::new);
 
     private ReservedKeys() {}
 
-    /** Whether a key is reserved. */
-    public static boolean has(byte[] key) {
-        return has(key, key.length);
+    /** Returns whether a key is reserved. */
+    public static boolean contains(byte[] key) {
+        return contains(key, key.length);
     }
 
-    /** The same for a key that is the first {@code length} bytes of an array. */
-    public static boolean has(byte[] key, int length) {
+    /** Returns whether the key in the first {@code length} bytes of an array is reserved. */
+    public static boolean contains(byte[] key, int length) {
         if (length < NAMES[0].length || key[0] != 'c') {
             return false;
         }

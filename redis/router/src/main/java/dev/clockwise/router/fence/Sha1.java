@@ -13,7 +13,7 @@ public final class Sha1 {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java offers no SHA-1", e);
+            throw new IllegalStateException("SHA-1 is not available in this JVM", e);
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps routers with an old topology out of a server. {@code Fence} is the key that holds the lowest version, with the
- * script that raises it. {@code Fencing} is the step of the handshake that obeys it, and {@code FenceCheck} reads and repairs it.
+ * Prevents routers with an outdated topology from using a server. {@code Fence} defines the key that stores the minimum
+ * version, {@code Fencing} enforces it during the handshake, and {@code FenceCheck} reads and repairs it.
  */
 @NullMarked
 package dev.clockwise.router.fence;

@@ -4,37 +4,38 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a node counts as down, and as up again.
+ * Health check settings.
  *
- * @param period each node is sent PING so often, by chance up to a tenth more or less; null for never: then only what
- *     becomes of clients' commands and of connects reports
- * @param bad a node is down after so many failures in a row: broken connections, connects that failed, checks without a
- *     good answer
- * @param good a node that was down is up after so many good checks in a row; where there are none, once it is connected
+ * @param period the PING interval, with up to 10% jitter. Null disables health checks, so that health is judged only by
+ *     client commands and connection attempts.
+ * @param bad the number of consecutive failures (broken connections, failed connection attempts or failed checks) after
+ *     which a node is down
+ * @param good the number of consecutive successful checks after which a node is up again. Without health checks, a node
+ *     is up as soon as it is connected.
  */
 public record Checks(@Nullable Duration period, int bad, int good) {
 
-    /** The shortest period: more often, checks would be a load of their own. */
+    /** The minimum period. More frequent checks would add noticeable load. */
     public static final Duration SHORTEST = Duration.ofMillis(100);
 
-    /** Each second; down after three failures, up after three good checks. */
+    /** One check per second; a node is down after three failures and up after three successes. */
     public static final Checks DEFAULT = new Checks(Duration.ofSeconds(1), 3, 3);
 
     /**
-     * Checks.
+     * Validates the settings.
      *
-     * @throws IllegalArgumentException if the period is below {@link #SHORTEST}, or a number is not from 1 to 1000
+     * @throws IllegalArgumentException if the period is below {@link #SHORTEST}, or a count is not from 1 to 1000
      */
     public Checks {
         if (period != null && period.compareTo(SHORTEST) < 0) {
             throw new IllegalArgumentException("the period of checks must be at least " + SHORTEST.toMillis()
                     + " ms (was " + period.toMillis() + "): make it longer, or turn checks off");
         }
-        require("bad", bad);
-        require("good", good);
+        requireInRange("bad", bad);
+        requireInRange("good", good);
     }
 
-    private static void require(String name, int number) {
+    private static void requireInRange(String name, int number) {
         if (number < 1 || number > 1000) {
             throw new IllegalArgumentException(
                     "checks: " + name + " must be from 1 to 1000 (was " + number + "): 3 is usual");

@@ -6,36 +6,43 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router needs from a Redis Cluster beside its topology. A topology source has this type too. Thread-safe.
+ * The Redis Cluster state that a router needs in addition to the topology. Implemented by the cluster's topology
+ * source. Thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface ClusterFeed {
 
-    /** Why a {@linkplain #isReplaced replaced} primary gets no commands. */
-    String REPLACED = "the cluster is replacing it by its replica";
+    /** The reason reported for disconnecting a {@linkplain #isReplaced replaced} primary. */
+    String REPLACED = "the cluster is failing over to its replica";
 
-    /** The options with the TLS files that the cluster's name gives. */
+    /** Returns the options with the TLS settings of the cluster URI applied. */
     NodeOptions secured(NodeOptions options);
 
-    /** How long a command waits for a failover. */
+    /** Returns how long a command may wait for a failover. */
     Duration failoverWait();
 
-    /** The primary at the address in a redirect; null if none is known. An empty host is that of {@code from}. */
+    /**
+     * Returns the primary at a redirect's address, or null if it is unknown. An empty host means the host of
+     * {@code from}.
+     */
     @Nullable
     Node primaryAt(String address, Node from);
 
-    /** A slot has moved away from this node. The topology is read again, unless that was done lately. */
+    /** Reports a MOVED redirect, which triggers a rate-limited topology refresh. */
     void redirected(Node from);
 
-    /** Commands cannot be served. The topology is read often for a moment, first at this node if it can answer. */
-    void stalled(@Nullable Node answering);
+    /**
+     * Reports that commands cannot be served, which triggers a short period of fast polling, starting with the given
+     * node if it is not null.
+     */
+    void stalled(@Nullable Node responsiveNode);
 
-    /** Whether a replica is replacing this primary, or has replaced it without its knowledge. Its writes would be lost. */
+    /** Returns whether this primary is being or has been replaced by a replica, so that writes to it would be lost. */
     boolean isReplaced(Node node);
 
-    /** Whether this server belongs to the cluster and has not failed. It may be a replica by now. */
+    /** Returns whether this server is a primary or replica of the cluster and has not failed. */
     boolean isMember(Node node);
 
     /** Returns whether a reply to {@code CLUSTER MYID} names a member of this cluster. */

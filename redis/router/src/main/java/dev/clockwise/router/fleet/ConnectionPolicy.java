@@ -21,9 +21,9 @@ public interface ConnectionPolicy {
         return next;
     }
 
-    /** Is called at each health check for an active or joining node. */
+    /** Called at each health check for an active or joining node. */
     default void onHealthCheck(FleetLoop loop, Node node) {}
 
-    /** Is called in a loop that has adopted a new topology. */
+    /** Called after an event loop has adopted a new topology. */
     default void onTopologyChange(FleetLoop loop) {}
 }

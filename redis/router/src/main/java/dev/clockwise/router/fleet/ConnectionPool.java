@@ -11,68 +11,68 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Exclusive connections that nobody uses at the moment. A client borrows one for a transaction or a blocking command,
- * so an idle client holds no socket at a node. Used in one event loop.
+ * A pool of idle dedicated connections. A client borrows one for a transaction or blocking command, so idle clients
+ * hold no sockets on the nodes. Confined to one event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionPool {
-    /** A connection that was idle for so long is closed at the next sweep. Sweeps are as far apart. */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Also the interval between sweeps. */
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Kind(Endpoint endpoint, RedisProtocol protocol) {}
+    private record PoolKey(Endpoint endpoint, RedisProtocol protocol) {}
 
-    private record Idle(NodeConnection connection, long since) {}
+    private record IdleConnection(NodeConnection connection, long sinceNanos) {}
 
     private final FleetLoop loop;
 
     /** The oldest is first. A sweep is scheduled while the map is not empty. */
-    private final Map<Kind, ArrayDeque<Idle>> idle = new LinkedHashMap<>();
+    private final Map<PoolKey, ArrayDeque<IdleConnection>> idle = new LinkedHashMap<>();
 
     ConnectionPool(FleetLoop loop) {
         this.loop = loop;
     }
 
-    /** An idle connection, or a new one. The caller gives it back or closes it. */
+    /** Returns an idle or new connection. The caller must release or close it. */
     public NodeConnection borrow(Node node, RedisProtocol protocol) {
-        ArrayDeque<Idle> kept = idle.get(new Kind(Endpoint.of(node), protocol));
-        while (kept != null && !kept.isEmpty()) {
-            NodeConnection connection = kept.removeLast().connection();
+        ArrayDeque<IdleConnection> queue = idle.get(new PoolKey(Endpoint.of(node), protocol));
+        while (queue != null && !queue.isEmpty()) {
+            NodeConnection connection = queue.removeLast().connection();
             if (!connection.isClosed()) {
                 connection.rename();
                 return connection;
             }
         }
-        return loop.exclusive(node, protocol).forClient();
+        return loop.openExclusive(node, protocol).forClient();
     }
 
-    /** Takes a connection back. It must have all its replies, and no state at the node. */
-    public void giveBack(NodeConnection connection) {
-        connection.forgetUser();
+    /** Returns a connection to the pool. It must have no pending replies and no server-side state. */
+    public void release(NodeConnection connection) {
+        connection.markStateless();
         connection.rename();
         if (idle.isEmpty()) {
-            loop.after(IDLE_NANOS, this::sweep);
+            loop.schedule(IDLE_TIMEOUT_NANOS, this::sweep);
         }
         idle.computeIfAbsent(
-                        new Kind(Endpoint.of(connection.node()), connection.protocol()), kind -> new ArrayDeque<>())
-                .addLast(new Idle(connection, loop.nanoTime()));
+                        new PoolKey(Endpoint.of(connection.node()), connection.protocol()), key -> new ArrayDeque<>())
+                .addLast(new IdleConnection(connection, loop.nanoTime()));
     }
 
-    /** Puts the present version into the names of the idle connections. A mover waits for that. */
+    /** Updates the client names of idle connections with the current topology version. The mover waits for this. */
     void rename() {
-        idle.values().forEach(kept -> kept.forEach(each -> each.connection().rename()));
+        idle.values().forEach(queue -> queue.forEach(entry -> entry.connection().rename()));
     }
 
     private void sweep() {
-        for (ArrayDeque<Idle> kept : idle.values()) {
-            while (!kept.isEmpty() && loop.nanoTime() - kept.getFirst().since() >= IDLE_NANOS) {
-                BackgroundTasks.runGuarded(kept.removeFirst().connection()::close);
+        for (ArrayDeque<IdleConnection> queue : idle.values()) {
+            while (!queue.isEmpty() && loop.nanoTime() - queue.getFirst().sinceNanos() >= IDLE_TIMEOUT_NANOS) {
+                BackgroundTasks.runGuarded(queue.removeFirst().connection()::close);
             }
         }
         idle.values().removeIf(ArrayDeque::isEmpty);
         if (!idle.isEmpty()) {
-            loop.after(IDLE_NANOS, this::sweep);
+            loop.schedule(IDLE_TIMEOUT_NANOS, this::sweep);
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -47,31 +47,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The real {@link Environment}: a thread for each event loop, the system's clock, and TCP. It uses epoll where the
- * system has it. Thread-safe.
+ * The production {@link Environment}: one thread per event loop, the system clock, and TCP over epoll if available.
+ * Thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class EventLoops implements Environment, AutoCloseable {
-    /** Names are resolved anew at a connect when what is known of them is older, in seconds. */
-    private static final int NAMES_SECONDS = 1;
+    private static final int DNS_TTL_SECONDS = 1;
 
-    private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(512 << 10, 1 << 20);
+    private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-    private static final int PATIENCE_SECONDS = 5;
-    private static final int SILENT_SECONDS = 300;
-    private static final int SILENT_NODE_SECONDS = 30;
-    private static final int QUESTIONS = 3;
+    private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
+    private static final int CLIENT_KEEPALIVE_SECONDS = 300;
+    private static final int NODE_KEEPALIVE_SECONDS = 30;
+    private static final int KEEPALIVE_PROBES = 3;
 
     private final EventLoopGroup group;
     private final Map<SingleThreadEventExecutor, IoHandler> handlers = new HashMap<>();
     private final boolean epoll = Epoll.isAvailable();
-    private final Memory memory;
-    private final Descriptors descriptors;
-    private final AddressResolverGroup<InetSocketAddress> names;
+    private final MemoryBudget memory;
+    private final DescriptorBudget descriptors;
+    private final AddressResolverGroup<InetSocketAddress> resolver;
 
-    private EventLoops(String name, int threads, Descriptors descriptors, Memory memory) {
+    private EventLoops(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
         this.memory = memory;
         this.descriptors = descriptors;
         IoHandlerFactory factory = epoll ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
@@ -80,37 +79,36 @@ public final class EventLoops implements Environment, AutoCloseable {
             handlers.put((SingleThreadEventExecutor) loop, handler);
             return handler;
         });
-        this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
+        this.resolver = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
                 .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
-                .ttl(0, NAMES_SECONDS)
+                .ttl(0, DNS_TTL_SECONDS)
                 .negativeTtl(0));
     }
 
     /**
-     * So many loops.
+     * Starts the event loops.
      *
-     * @param name what their threads are called, with a number
+     * @param name the thread name prefix
      */
     public static EventLoops start(String name, int threads) {
-        return start(name, threads, Descriptors.unlimited(), Memory.UNBOUNDED);
+        return start(name, threads, DescriptorBudget.unlimited(), MemoryBudget.UNBOUNDED);
     }
 
-    /** The same, with bounds on the file descriptors and the memory of clients. */
-    public static EventLoops start(String name, int threads, Descriptors descriptors, Memory memory) {
+    /** Starts the event loops with limits on file descriptors and client buffer memory. */
+    public static EventLoops start(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
         return new EventLoops(name, threads, descriptors, memory);
     }
 
     @Override
-    public Descriptors descriptors() {
+    public DescriptorBudget descriptors() {
         return descriptors;
     }
 
     @Override
-    public Memory memory() {
+    public MemoryBudget memory() {
         return memory;
     }
 
-    /** The loops, as Netty has them. */
     public EventLoopGroup group() {
         return group;
     }
@@ -134,54 +132,55 @@ public final class EventLoops implements Environment, AutoCloseable {
         Bootstrap bootstrap = new Bootstrap().option(ChannelOption.SO_KEEPALIVE, true);
         if (epoll) {
             bootstrap
-                    .option(EpollChannelOption.TCP_KEEPIDLE, SILENT_NODE_SECONDS)
-                    .option(EpollChannelOption.TCP_KEEPINTVL, SILENT_NODE_SECONDS / QUESTIONS)
-                    .option(EpollChannelOption.TCP_KEEPCNT, QUESTIONS);
+                    .option(EpollChannelOption.TCP_KEEPIDLE, NODE_KEEPALIVE_SECONDS)
+                    .option(EpollChannelOption.TCP_KEEPINTVL, NODE_KEEPALIVE_SECONDS / KEEPALIVE_PROBES)
+                    .option(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
         }
         return bootstrap
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                .resolver(names)
+                .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .handler(handler)
                 .connect(InetSocketAddress.createUnresolved(address.host(), address.port()));
     }
 
-    /** A channel that accepts clients at an address: of IPv4 only by IPv4, also where that is 0.0.0.0. */
-    public ServerChannel listener(InetAddress at) {
+    /** Creates a server channel of the address's protocol family, so that 0.0.0.0 accepts only IPv4. */
+    public ServerChannel newServerChannel(InetAddress address) {
         SocketProtocolFamily family =
-                at instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
+                address instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
         return epoll
                 ? new EpollServerSocketChannel(family)
                 : new NioServerSocketChannel(SelectorProvider.provider(), family);
     }
 
     /**
-     * Lets the system end clients whose machines are gone without a word: as in Redis, five minutes of silence are followed
-     * by three questions, 100 seconds apart. Where there is no epoll the system's own times hold, which are often hours.
+     * Enables TCP keepalive for clients. As in Redis, three probes are sent 100 seconds apart after five idle minutes.
+     * Without epoll, the operating system's defaults apply, which are often hours.
      */
-    public void keepAlive(ServerBootstrap clients) {
-        clients.childOption(ChannelOption.SO_KEEPALIVE, true);
+    public void enableKeepAlive(ServerBootstrap bootstrap) {
+        bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
         if (epoll) {
-            clients.childOption(EpollChannelOption.TCP_KEEPIDLE, SILENT_SECONDS)
-                    .childOption(EpollChannelOption.TCP_KEEPINTVL, SILENT_SECONDS / QUESTIONS)
-                    .childOption(EpollChannelOption.TCP_KEEPCNT, QUESTIONS);
+            bootstrap
+                    .childOption(EpollChannelOption.TCP_KEEPIDLE, CLIENT_KEEPALIVE_SECONDS)
+                    .childOption(EpollChannelOption.TCP_KEEPINTVL, CLIENT_KEEPALIVE_SECONDS / KEEPALIVE_PROBES)
+                    .childOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
         }
     }
 
-    /** Ends them with all their channels, and waits for it. */
+    /** Closes all channels and waits for the event loops to stop. */
     @Override
     public synchronized void close() {
-        names.close();
-        // Netty leaves the channels open if a loop is asked to end while it runs a task.
+        resolver.close();
+        // Netty leaves channels open if a loop is shut down while it is running a task.
         handlers.forEach((loop, handler) -> {
             if (!loop.isShuttingDown()) {
                 loop.addShutdownHook(handler::prepareToDestroy);
             }
         });
-        Future<?> unused =
-                group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        Future<?> unused = group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .awaitUninterruptibly();
     }
 }

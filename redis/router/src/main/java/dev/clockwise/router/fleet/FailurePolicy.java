@@ -2,17 +2,17 @@ package dev.clockwise.router.fleet;
 
 import java.time.Duration;
 
-/** What becomes of commands for keys of a node that is down. */
+/** How the router handles commands for the keys of a node that is down. */
 public enum FailurePolicy {
-    /** They fail at once with an error that names the node. Keys stay where they belong. */
+    /** Commands fail immediately with an error that names the node. Key ownership does not change. */
     FAIL_FAST("fail-fast"),
     /**
-     * The next node of a key's preference list stands in, for caches: what is written there lives for a short while only,
-     * and is forgotten at both nodes before the one that was down serves again.
+     * Commands go to a fallback node, the next one in the key's preference list. This suits caches. Keys written to the
+     * fallback get a short time to live, and are deleted on both nodes before the original node serves again.
      */
     REROUTE("reroute");
 
-    /** How long a key that is written at a stand-in lives there, by default. */
+    /** The default time to live of a key written to a fallback node. */
     public static final Duration STAND_IN_LIFE = Duration.ofSeconds(30);
 
     private final String word;
@@ -21,7 +21,7 @@ public enum FailurePolicy {
         this.word = word;
     }
 
-    /** What it is called in documents. */
+    /** Returns the policy's name in configuration files. */
     public String word() {
         return word;
     }

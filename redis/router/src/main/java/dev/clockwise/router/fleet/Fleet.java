@@ -3,9 +3,9 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.node.Dialer;
-import dev.clockwise.router.node.DoubtfulConnections;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InDoubtConnections;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.Subscription;
@@ -28,13 +28,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that a router sends commands to. It follows a topology source: {@code change} shows all steps of a change.
- * Commands in flight end by the table with which they began. Thread-safe.
+ * A router's view of its nodes: the current routing table, node health, and connections. The fleet follows a
+ * {@link TopologySource}; a command in flight completes under the table with which it started. Thread-safe.
  */
 public final class Fleet implements AutoCloseable {
 
-    /** So long commands wait for a failover, or for the promotion of a node that has returned. */
-    private static final Duration FAILOVER_PATIENCE = Duration.ofSeconds(2);
+    /** How long commands wait for a failover, or for the promotion of a recovered node. */
+    private static final Duration FAILOVER_WAIT = Duration.ofSeconds(2);
 
     private final FleetOptions options;
     private final TopologySource source;
@@ -53,60 +53,60 @@ public final class Fleet implements AutoCloseable {
     /** The table of the highest version that was accepted. It may not be published yet. */
     private volatile RoutingTable accepted;
 
-    /** Is done when all loops are prepared for that table, and for the end of its move. */
+    /** Completes when all event loops are prepared for the accepted table, including the topology after its move. */
     private CompletableFuture<Void> prepared = CompletableFuture.completedFuture(null);
 
-    /** Why what the source has is not what holds, where it was refused. */
+    /** Why the source's latest revision was rejected; null if it was accepted. */
     private volatile @Nullable String refusal;
 
-    /** Why the source has no good document now. It may come and go while a refusal stays. */
-    private volatile @Nullable RuntimeException sourceProblem;
+    /** The source's current read error, if any. Independent of a rejection. */
+    private volatile @Nullable RuntimeException sourceError;
 
     private Fleet(
             TopologySource source,
             Environment environment,
-            FleetOptions given,
+            FleetOptions baseOptions,
             Readmission readmission,
-            BiConsumer<Handshake, RoutingTable> greeting) {
+            BiConsumer<Handshake, RoutingTable> handshakeHook) {
         this.cluster = source instanceof ClusterFeed feed ? feed : null;
-        this.options = cluster == null ? given : given.withNodes(cluster.secured(given.nodes()));
+        this.options = cluster == null ? baseOptions : baseOptions.withNodes(cluster.secured(baseOptions.nodes()));
         this.source = source;
-        Revision first = source.current();
-        requireServable(first);
-        requirePolicyFits(first);
+        Revision initial = source.current();
+        requireServable(initial);
+        requireCompatiblePolicy(initial);
 
         state = new FleetState(
-                RoutingTable.of(first, cluster),
+                RoutingTable.of(initial, cluster),
                 options,
-                node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
-                new Loops());
-        Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
-        ConnectionPolicy connections = connectionPolicy(greeting);
+                node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
+                new LoopScheduler());
+        Map<String, InDoubtConnections> unconfirmed = new ConcurrentHashMap<>();
+        ConnectionPolicy connections = connectionPolicy(handshakeHook);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
-                    environment, loop, options.nodes(), doubtful, connections.handshake(loop), sentinels::tracker);
+                    environment, loop, options.nodes(), unconfirmed, connections.handshake(loop), sentinels::tracker);
             loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, connections, loops.isEmpty()));
         }
-        loops.values().forEach(loop -> loop.loop().execute(loop::warm));
+        loops.values().forEach(loop -> loop.eventLoop().execute(loop::connectAll));
         checks = new HealthChecks(controlLoop(), state, connections, options.checks());
         accepted = state.table();
-        waits.changed(accepted, controlLoop());
-        HoldDeadline deadline = new HoldDeadline(
+        waits.onTableChanged(accepted, controlLoop());
+        HoldWatchdog deadline = new HoldWatchdog(
                 source, environment, controlLoop(), options.nodes().replyTimeout(), version -> {
-                    state.overdue(version);
+                    state.markHoldOverdue(version);
                     wakeLoops();
                 });
         controlLoop().watch(deadline);
-        controlLoop().loop().execute(() -> deadline.changed(state.table()));
-        subscription = source.watch(new Updates());
+        controlLoop().eventLoop().execute(() -> deadline.onTableChanged(state.table()));
+        subscription = source.watch(new SourceListener());
     }
 
     /**
-     * The nodes of a source's topology, in event loops of the caller's, who closes them after the fleet is closed.
+     * Starts a fleet on the caller's event loops. The caller must close the fleet before the event loops.
      *
-     * @param readmission runs before a node that was down serves again, under {@link FailurePolicy#REROUTE}
-     * @param greeting sends its calls in each handshake, before the fence is read, and may refuse the channel
+     * @param readmission runs before a recovered node serves again, under {@link FailurePolicy#REROUTE}
+     * @param handshakeHook runs in each handshake before the fence is read, and may reject the connection
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Fleet start(
@@ -114,31 +114,34 @@ public final class Fleet implements AutoCloseable {
             Environment environment,
             FleetOptions options,
             Readmission readmission,
-            BiConsumer<Handshake, RoutingTable> greeting) {
-        return new Fleet(source, environment, options, readmission, greeting);
+            BiConsumer<Handshake, RoutingTable> handshakeHook) {
+        return new Fleet(source, environment, options, readmission, handshakeHook);
     }
 
-    private ConnectionPolicy connectionPolicy(BiConsumer<Handshake, RoutingTable> greeting) {
+    private ConnectionPolicy connectionPolicy(BiConsumer<Handshake, RoutingTable> handshakeHook) {
         if (cluster != null) {
             return cluster.connectionPolicy();
         }
-        return new PrimaryWatch(
+        return new StandaloneConnectionPolicy(
                 loops.values(),
                 (loop, roleCheck) -> new Fencing(
                         source,
                         loop,
                         options.nodes(),
                         highestFence,
-                        roleCheck.andThen(handshake -> greeting.accept(handshake, tableOf(handshake)))));
+                        roleCheck.andThen(handshake -> handshakeHook.accept(handshake, tableOf(handshake)))));
     }
 
-    /** A connection to a new node is opened before the table that has the node is published. */
+    /**
+     * Returns the table for a handshake. Connections to a new node are opened before the table that contains it is
+     * published.
+     */
     private RoutingTable tableOf(Handshake handshake) {
-        RoutingTable present = state.table();
-        return handshake.namedVersion() > present.version() ? accepted : present;
+        RoutingTable current = state.table();
+        return handshake.namedVersion() > current.version() ? accepted : current;
     }
 
-    private final class Loops implements FleetState.Loops {
+    private final class LoopScheduler implements FleetState.Scheduler {
 
         @Override
         public void wake() {
@@ -146,59 +149,58 @@ public final class Fleet implements AutoCloseable {
         }
 
         @Override
-        public void afterPatience(Runnable task) {
-            controlLoop().after(FAILOVER_PATIENCE.toNanos(), task);
+        public void afterFailoverWait(Runnable task) {
+            controlLoop().schedule(FAILOVER_WAIT.toNanos(), task);
         }
     }
 
-    private void returned(Node node, @Nullable Throwable problem) {
-        String why = problem == null
-                ? "what was written elsewhere meanwhile is forgotten"
-                : "it could not be made ready: " + problem.getMessage();
-        state.report(node, health -> health.returned(problem == null, why));
+    private void onReadmissionDone(Node node, @Nullable Throwable error) {
+        String reason = error == null
+                ? "the keys written to fallback nodes were deleted"
+                : "it could not be made ready: " + error.getMessage();
+        state.updateHealth(node, health -> health.onReadmissionDone(error == null, reason));
     }
 
-    /** What the source reports. */
-    private final class Updates implements TopologySource.Listener {
+    private final class SourceListener implements TopologySource.Listener {
 
         @Override
         public void onRevision(Revision revision) {
-            sourceProblem = null;
-            change(revision);
+            sourceError = null;
+            applyRevision(revision);
         }
 
         @Override
-        public void onError(RuntimeException problem) {
-            sourceProblem = problem;
+        public void onError(RuntimeException error) {
+            sourceError = error;
         }
 
         @Override
         public void onRecovery() {
-            sourceProblem = null;
+            sourceError = null;
         }
     }
 
-    /** A topology change, from its beginning to its end. */
-    private synchronized void change(Revision revision) {
+    /** Applies a topology change in four steps. */
+    private synchronized void applyRevision(Revision revision) {
         if (revision.version() <= accepted.version()) {
             return;
         }
-        // 1. Build the next table. If that fails, the present one stays.
+        // 1. Build the next table. If that fails, keep the current one.
         RoutingTable next;
-        boolean foreseen = accepted.foresees(revision);
+        boolean alreadyPrepared = accepted.isPreparedFor(revision);
         try {
-            if (!foreseen) {
+            if (!alreadyPrepared) {
                 requireServable(revision);
             }
-            requirePolicyFits(revision);
+            requireCompatiblePolicy(revision);
             if (revision.version() == accepted.version() + 1) {
                 revision.requireReplicationKept(accepted.revision());
             }
-            next = accepted.then(revision);
+            next = accepted.advanceTo(revision);
         } catch (IllegalArgumentException e) {
-            String problem = String.valueOf(e.getMessage());
-            refusal = problem;
-            options.events().forEach(events -> events.onRefusal(revision, table().revision(), problem));
+            String error = String.valueOf(e.getMessage());
+            refusal = error;
+            options.events().forEach(events -> events.onRefusal(revision, table().revision(), error));
             return;
         }
         accepted = next;
@@ -210,55 +212,62 @@ public final class Fleet implements AutoCloseable {
         if (next.holds()) {
             publish(next); // a mover waits for this, so it comes before step 2
         }
-        // 2. Each loop connects to the new nodes, for a second at most. Commands still go by the present table.
-        //    A move does this once, at its beginning.
-        if (!foreseen) {
+        // 2. Let each loop connect to the new nodes, for at most one second. Commands still use the current table. A
+        // move needs this only once, when it starts.
+        if (!alreadyPrepared) {
             prepared = inEachLoop(loop -> loop.prepare(next));
         }
-        CompletableFuture<?> unused = prepared.whenComplete((done, problem) -> publish(next));
+        CompletableFuture<?> unused = prepared.whenComplete((done, error) -> publish(next));
     }
 
     private void publish(RoutingTable next) {
-        // 3. Publish the table, unless a newer one was faster. New commands go by it.
+        // 3. Publish the table for new commands, unless a newer one was published first.
         state.publish(next, () -> {
-            // 4. Each loop leaves the old nodes and notifies its watchers. They move blocked clients and subscriptions.
+            // 4. Each loop disconnects from removed nodes and notifies its watchers, which move blocked clients and
+            // subscriptions.
             wakeLoops();
-            waits.changed(next, controlLoop());
+            waits.onTableChanged(next, controlLoop());
         });
     }
 
     private void wakeLoops() {
-        loops.values().forEach(loop -> loop.loop().execute(loop::catchUp));
+        loops.values().forEach(loop -> loop.eventLoop().execute(loop::catchUp));
     }
 
-    /** How long commands have waited for moves. */
+    /** Returns statistics on commands delayed by resharding. */
     public MoveWaits waits() {
         return waits;
     }
 
-    /** What is known now. */
+    /** Returns the current routing table. */
     public RoutingTable table() {
         return state.table();
     }
 
-    /** Whether this router may publish a topology, and so can end the hold of a dead mover. */
+    /**
+     * Returns whether this router has write access to the topology store, which it needs to abort the move of a dead
+     * mover.
+     */
     public CompletionStage<Boolean> mayPublish() {
         return source.mayPublish();
     }
 
-    /** Why what the source has now was refused, so that an earlier topology holds; null where it was not. */
+    /**
+     * Returns why the source's latest document was rejected, leaving an earlier topology in effect; null if it was
+     * accepted.
+     */
     public @Nullable String refusal() {
-        RuntimeException problem = sourceProblem;
-        return problem == null || problem instanceof StoreException ? refusal : problem.getMessage();
+        RuntimeException error = sourceError;
+        return error == null || error instanceof StoreException ? refusal : error.getMessage();
     }
 
-    /** Why the store of the topology cannot be reached; null while it can. */
+    /** Returns why the topology store is unreachable, or null if it is reachable. */
     public @Nullable String storeAway() {
-        return sourceProblem instanceof StoreException away ? away.getMessage() : null;
+        return sourceError instanceof StoreException storeError ? storeError.getMessage() : null;
     }
 
     /**
-     * Refuses what a router cannot carry out.
+     * Checks that a router can serve a revision.
      *
      * @throws IllegalArgumentException if a node has no address, or the replication section describes another topology
      */
@@ -268,38 +277,41 @@ public final class Fleet implements AutoCloseable {
         revision.topology().nodes().forEach(NodeAddress::of);
     }
 
-    private void requirePolicyFits(Revision revision) {
+    private void requireCompatiblePolicy(Revision revision) {
         if (options.policy() == FailurePolicy.REROUTE && cluster != null) {
             throw new IllegalArgumentException(
-                    "policy reroute does not fit a Redis Cluster, whose nodes serve only their own slots: remove the policy");
+                    "policy reroute cannot be used with a Redis Cluster, whose nodes serve only their"
+                            + " own slots: remove the policy");
         }
         if (options.policy() == FailurePolicy.REROUTE && revision.replication().isPresent()) {
-            throw new IllegalArgumentException("policy reroute does not fit a replicated topology, where replicas serve"
-                    + " for a node that is down: remove the policy");
+            throw new IllegalArgumentException(
+                    "policy reroute cannot be used with a replicated topology, where replicas take over for a"
+                            + " node that is down: remove the policy");
         }
     }
 
     /**
-     * A server has seen this version, and the store does not deliver it. The router serves no key until it has it. 0 takes that back.
+     * Reports that a server has seen a version that the store has not delivered. The router serves no keys until it has
+     * that version. Pass 0 to clear the condition.
      *
      * @hidden internal
      */
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public void behind(long version) {
-        state.behind(version);
+        state.onNewerVersionSeen(version);
     }
 
-    /** How each node serves, in the order of their ids. */
+    /** Returns the status of each node, ordered by id. */
     public List<NodeStatus> statuses() {
         return state.statuses();
     }
 
-    /** How the nodes are reached. */
+    /** Returns the options in effect. */
     public FleetOptions options() {
         return options;
     }
 
-    /** The part of this router that is in an event loop of its own. */
+    /** Returns the fleet's state for the given event loop. */
     public FleetLoop in(EventLoop loop) {
         FleetLoop found = loops.get(loop);
         if (found == null) {
@@ -308,24 +320,24 @@ public final class Fleet implements AutoCloseable {
         return found;
     }
 
-    /** Its parts, one for each event loop, in the order of those. */
+    /** Returns the fleet's state for each event loop, in event loop order. */
     public List<FleetLoop> loops() {
         return List.copyOf(loops.values());
     }
 
-    /** The loop that does the work which a router does only once, such as health checks. */
+    /** Returns the event loop that runs router-wide tasks such as health checks. */
     public FleetLoop controlLoop() {
         return loops.values().iterator().next();
     }
 
-    /** Begins some work in each event loop. The result is done when it is done in all. */
+    /** Runs a task in every event loop, and returns a future that completes when all have finished. */
     public CompletableFuture<Void> inEachLoop(Function<FleetLoop, CompletableFuture<Void>> work) {
-        return Stages.all(loops.values().stream()
-                .map(loop -> CompletableFuture.completedFuture(loop).thenComposeAsync(work, loop.loop()))
+        return Futures.allOf(loops.values().stream()
+                .map(loop -> CompletableFuture.completedFuture(loop).thenComposeAsync(work, loop.eventLoop()))
                 .toList());
     }
 
-    /** Closes all connections to nodes: commands without a reply get none. Does nothing the second time. */
+    /** Closes all node connections without waiting for pending replies. This method is idempotent. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -334,10 +346,10 @@ public final class Fleet implements AutoCloseable {
         subscription.close();
         checks.close();
         for (FleetLoop loop : loops.values()) {
-            if (loop.loop().inEventLoop()) {
+            if (loop.eventLoop().inEventLoop()) {
                 loop.close();
             } else {
-                Future<?> unused = loop.loop().submit(loop::close).awaitUninterruptibly();
+                Future<?> unused = loop.eventLoop().submit(loop::close).awaitUninterruptibly();
             }
         }
     }

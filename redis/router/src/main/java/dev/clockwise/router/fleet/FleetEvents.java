@@ -3,18 +3,21 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.topology.document.Revision;
 
-/** Hears of what happens in a router. Called from any of its threads, one call after the other; must not wait. */
+/**
+ * A listener for topology and node health changes. Methods are called one at a time, from any router thread, and must
+ * not block.
+ */
 public interface FleetEvents {
 
-    /** A topology holds from now on. */
+    /** Called when a topology takes effect. */
     default void onTopology(Revision revision) {}
 
-    /** A topology was refused, and the other stays. */
-    default void onRefusal(Revision refused, Revision kept, String why) {}
+    /** Called when a topology is rejected and the current one stays in effect. */
+    default void onRefusal(Revision rejected, Revision current, String reason) {}
 
-    /** A node that a move brings cannot be reached. Each reason is reported once for each version. */
-    default void onUnreachableJoiner(Node node, String why) {}
+    /** Called when a node that a move is adding is unreachable. Each reason is reported once per topology version. */
+    default void onUnreachableJoiner(Node node, String reason) {}
 
-    /** A node serves otherwise from now on, for this reason. */
-    default void onNode(Node node, NodeState before, NodeState now, String why) {}
+    /** Called when a node's state changes. */
+    default void onNode(Node node, NodeState oldState, NodeState newState, String reason) {}
 }

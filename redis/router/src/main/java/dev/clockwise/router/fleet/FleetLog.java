@@ -5,7 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes what happens in a router to the log. Thread-safe.
+ * Logs topology and node health changes. Thread-safe.
  *
  * @hidden internal
  */
@@ -25,11 +25,11 @@ public final class FleetLog implements FleetEvents {
     @Override
     public void onTopology(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            return; // clients wait; MoveWaits reports it afterwards
+            return; // clients are waiting, so MoveWaits logs the hold afterward
         }
         if (revision.state() == Revision.State.COPYING) {
             LOG.info(
-                    "a move copies keys under version {}; big keys whose writes wait: {}",
+                    "a move is copying keys under version {}; big keys with paused writes: {}",
                     revision.version(),
                     revision.held().size());
             return;
@@ -40,7 +40,7 @@ public final class FleetLog implements FleetEvents {
                     "topology of version {} is active, {} replicas: {}{}",
                     revision.version(),
                     revision.storedReplicas(),
-                    states(revision.replication().get()),
+                    describeSyncStates(revision.replication().get()),
                     revision.replication().get().mayLackCopies(topology)
                             ? "; some keys may have no in-sync copy: see clockwise topology show"
                             : "");
@@ -50,27 +50,28 @@ public final class FleetLog implements FleetEvents {
                 "topology of version {} is active, epoch {}, {}",
                 revision.version(),
                 topology.epoch(),
-                Wording.plural(topology.nodes().size(), "node"));
-        warnOfSlips("the new topology", revision);
+                Formatting.plural(topology.nodes().size(), "node"));
+        warnAboutLikelyMistakes("the new topology", revision);
     }
 
-    private static String states(Replication section) {
+    private static String describeSyncStates(Replication section) {
         return section.notInSync().isEmpty()
                 ? "all nodes are in sync"
-                : Wording.list(
+                : Formatting.list(
                         section.notInSync().stream()
-                                .map(member -> "node " + Wording.quoted(member.id()) + " is "
+                                .map(member -> "node " + Formatting.quoted(member.id()) + " is "
                                         + member.state().word())
                                 .toList(),
                         5);
     }
 
-    /** Warns of what is served, but seldom meant. {@code subject} is what the warning calls it. */
-    public static void warnOfSlips(String subject, Revision revision) {
+    /** Logs warnings for a topology that is valid but probably unintended. {@code subject} names it in the messages. */
+    public static void warnAboutLikelyMistakes(String subject, Revision revision) {
         Topology topology = revision.topology();
         if (topology.replicas() > 1 && revision.replication().isEmpty()) {
             LOG.warn(
-                    "{} has replicas: {}, but replication has not begun: each key is written to its owner only; to begin it, run clockwise move --replicas {}",
+                    "{} has replicas: {}, but replication is not enabled: each key is written to its"
+                            + " owner only; to enable it, run clockwise move --replicas {}",
                     subject,
                     topology.replicas(),
                     topology.replicas());
@@ -95,36 +96,33 @@ public final class FleetLog implements FleetEvents {
     }
 
     @Override
-    public void onRefusal(Revision refused, Revision kept, String why) {
+    public void onRefusal(Revision refused, Revision kept, String reason) {
         LOG.error(
-                "topology of version {} was refused, that of version {} stays: {}",
-                refused.version(),
-                kept.version(),
-                why);
+                "topology version {} was rejected, keeping version {}: {}", refused.version(), kept.version(), reason);
     }
 
     @Override
-    public void onUnreachableJoiner(Node node, String why) {
-        LOG.warn("joining node {} at {} cannot be reached: {}", node.quotedId(), NodeAddress.of(node), why);
+    public void onUnreachableJoiner(Node node, String reason) {
+        LOG.warn("joining node {} at {} cannot be reached: {}", node.quotedId(), NodeAddress.of(node), reason);
     }
 
     @Override
-    public void onNode(Node node, NodeState before, NodeState now, String why) {
-        switch (now) {
-            case UP -> LOG.info("node {} at {} is up: {}", node.quotedId(), NodeAddress.of(node), why);
+    public void onNode(Node node, NodeState oldState, NodeState newState, String reason) {
+        switch (newState) {
+            case UP -> LOG.info("node {} at {} is up: {}", node.quotedId(), NodeAddress.of(node), reason);
             case SUSPECT, DOWN ->
-                LOG.warn("node {} at {} is {}: {}", node.quotedId(), NodeAddress.of(node), words(now), why);
+                LOG.warn("node {} at {} is {}: {}", node.quotedId(), NodeAddress.of(node), describe(newState), reason);
             case RETURNING, DRAINED ->
-                LOG.info("node {} at {} is {}: {}", node.quotedId(), NodeAddress.of(node), words(now), why);
+                LOG.info("node {} at {} is {}: {}", node.quotedId(), NodeAddress.of(node), describe(newState), reason);
         }
     }
 
-    private static String words(NodeState state) {
+    private static String describe(NodeState state) {
         return switch (state) {
             case UP -> "up";
             case SUSPECT -> "suspect";
             case DOWN -> "down";
-            case RETURNING -> "coming back";
+            case RETURNING -> "recovering";
             case DRAINED -> "drained";
         };
     }

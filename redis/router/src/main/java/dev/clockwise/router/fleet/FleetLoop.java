@@ -6,13 +6,13 @@ import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.LoopFlush;
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.node.Versions;
+import dev.clockwise.router.node.RoutingVersions;
+import dev.clockwise.router.node.WriteBatcher;
 import dev.clockwise.router.sentinel.SentinelStatus;
 import dev.clockwise.router.sentinel.Sentinels;
 import io.netty.buffer.ByteBuf;
@@ -36,14 +36,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes as one event loop reaches them. All clients of the loop share one connection to each node, so no command
- * changes threads. Used in that loop.
+ * The node connections and routing table of one event loop. All clients of the loop share one connection per node, so a
+ * command never changes threads. Confined to that event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FleetLoop {
-    private static final long PREPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PREPARE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Environment environment;
     private final EventLoop loop;
@@ -60,34 +60,34 @@ public final class FleetLoop {
     /** For each node, one shared connection for each protocol in use. */
     private final Map<Endpoint, List<NodeConnection>> shared = new LinkedHashMap<>();
 
-    /** The same lists, found without an allocation. */
+    /** The same lists keyed by node identity, for allocation-free lookup. */
     private final IdentityHashMap<Node, List<NodeConnection>> sharedByNode = new IdentityHashMap<>();
 
     private RoutingTable table;
 
-    /** The tables that are on their way, oldest first. */
-    private final List<RoutingTable> coming = new ArrayList<>();
+    /** Tables that are being prepared but are not published yet, oldest first. */
+    private final List<RoutingTable> pendingTables = new ArrayList<>();
 
-    private int turn;
+    private int roundRobinIndex;
     private boolean closed;
 
-    /** Knows where commands go. */
-    public interface Routes {
-        /** Returns true if the queued command still routes to this node and is not held. The frame stays as it is. */
-        boolean lead(RoutingTable table, ByteBuf frame, Node node);
+    /** Revalidates queued commands after a routing table change. */
+    public interface RouteValidator {
+        /** Returns whether the queued command still routes to this node and is not held. Does not modify the frame. */
+        boolean isStillValid(RoutingTable table, ByteBuf frame, Node node);
     }
 
-    private volatile Routes routes = (by, frame, node) -> false;
+    private volatile RouteValidator routeValidator = (current, frame, node) -> false;
 
-    private final Versions versions = new Versions() {
+    private final RoutingVersions versions = new RoutingVersions() {
         @Override
-        public long present(Node node) {
+        public long current(Node node) {
             return versionFor(node);
         }
 
         @Override
-        public boolean stillGoesTo(Node node, ByteBuf frame) {
-            return table.version() == versionFor(node) && routes.lead(table, frame, node);
+        public boolean stillRoutesTo(Node node, ByteBuf frame) {
+            return table.version() == versionFor(node) && routeValidator.isStillValid(table, frame, node);
         }
     };
 
@@ -98,19 +98,20 @@ public final class FleetLoop {
             Sentinels sentinels,
             FleetState state,
             ConnectionPolicy policy,
-            boolean first) {
+            boolean controlLoop) {
         this.policy = policy;
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
         this.sentinels = sentinels;
         this.state = state;
-        NodeObserver health = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
+        NodeObserver health =
+                state.observer(controlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
         this.observer = policy.observer(this, health);
         this.table = state.table();
     }
 
-    /** The present table. If it is new, this loop first {@linkplain #catchUp catches up}. Ask once for each command. */
+    /** Returns the current table, first {@linkplain #catchUp adopting} it if it is new. Call this once per command. */
     public RoutingTable table() {
         catchUp();
         return table;
@@ -121,59 +122,59 @@ public final class FleetLoop {
         return table;
     }
 
-    /** Whether another table was published since this one. No watcher runs. */
+    /** Returns whether a newer table has been published, without notifying watchers. */
     public boolean isOutdated(RoutingTable used) {
         return state.table() != used;
     }
 
-    /** Connects to the new nodes of a table that is on its way, and lets the watchers prepare. */
+    /** Connects to the new nodes of an upcoming table, and lets the watchers prepare. */
     CompletableFuture<Void> prepare(RoutingTable next) {
         if (next.version() > table().version()) {
-            coming.add(next);
+            pendingTables.add(next);
         }
         Set<RedisProtocol> inUse = new LinkedHashSet<>(List.of(RedisProtocol.RESP2));
         allShared().forEach(connection -> inUse.add(connection.protocol()));
         List<CompletableFuture<Void>> steps = new ArrayList<>();
         for (Node node : next.activeOrJoining()) {
             if (!table.isActive(node) && isKnown(Endpoint.of(node))) {
-                inUse.forEach(spoken -> steps.add(to(node, spoken).connectNow()));
+                inUse.forEach(protocol -> steps.add(connectionTo(node, protocol).connectNow()));
             }
         }
         watchers.forEach(watcher -> steps.add(watcher.prepare(next)));
-        CompletableFuture<Void> ready = Stages.all(steps);
-        after(PREPARE_NANOS, () -> ready.complete(null));
+        CompletableFuture<Void> ready = Futures.allOf(steps);
+        schedule(PREPARE_TIMEOUT_NANOS, () -> ready.complete(null));
         return ready;
     }
 
-    /** Takes the published table, if it is new to this loop. */
+    /** Adopts the published table if it has changed, and notifies the watchers. */
     void catchUp() {
-        RoutingTable now = state.table();
-        if (now != table) {
-            boolean newTopology = now.version() != table.version();
-            table = now;
+        RoutingTable latest = state.table();
+        if (latest != table) {
+            boolean newTopology = latest.version() != table.version();
+            table = latest;
             if (newTopology) {
                 updateConnections();
             }
-            watchers.forEach(watcher -> BackgroundTasks.runGuarded(() -> watcher.changed(table)));
+            watchers.forEach(watcher -> BackgroundTasks.runGuarded(() -> watcher.onTableChanged(table)));
         }
     }
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
         policy.onTopologyChange(this);
-        coming.removeIf(next -> next.version() <= table.version());
+        pendingTables.removeIf(next -> next.version() <= table.version());
         shared.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
         dialer.meters()
-                .keep(Stream.concat(Stream.of(table), coming.stream())
-                        .flatMap(each -> Stream.concat(each.topology().nodes().stream(), each.joining().stream()))
+                .keep(Stream.concat(Stream.of(table), pendingTables.stream())
+                        .flatMap(item -> Stream.concat(item.topology().nodes().stream(), item.joining().stream()))
                         .map(Node::id)
                         .collect(Collectors.toSet()));
         for (NodeConnection connection : before) {
             if (!shared.containsKey(Endpoint.of(connection.node()))) {
                 connection.close();
             } else if (connection.isDown()) {
-                // The node's fence may have waited for this topology.
+                // The new topology version may now pass the node's fence.
                 CompletableFuture<?> unused = connection.connectNow();
             } else {
                 connection.rename();
@@ -182,58 +183,59 @@ public final class FleetLoop {
         pool.rename();
     }
 
-    /** Ends the channels of some connections to a node. The shared ones connect again. */
-    void disconnect(Node node, String why, Predicate<NodeConnection> which) {
+    /** Disconnects the matching connections to a node. Shared connections reconnect. */
+    void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
         disconnect(
-                why, connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && which.test(connection));
+                reason,
+                connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && filter.test(connection));
     }
 
-    /** Ends the channels of the selected connections. The shared ones connect again. */
-    public void disconnect(String why, Predicate<NodeConnection> which) {
+    /** Disconnects the matching connections. Shared connections reconnect. */
+    public void disconnect(String reason, Predicate<NodeConnection> filter) {
         Stream.concat(allShared().stream(), exclusive.stream())
-                .filter(which)
+                .filter(filter)
                 .toList()
-                .forEach(each -> each.drop(why));
+                .forEach(item -> item.drop(reason));
     }
 
     private boolean isKnown(Endpoint endpoint) {
-        return table.has(endpoint) || coming.stream().anyMatch(next -> next.has(endpoint));
+        return table.has(endpoint) || pendingTables.stream().anyMatch(next -> next.has(endpoint));
     }
 
-    /** Connects to all nodes. */
-    void warm() {
-        table().activeOrJoining().forEach(node -> to(node).connect());
+    void connectAll() {
+        table().activeOrJoining().forEach(node -> connectionTo(node).connect());
     }
 
-    /** The shared connection to a node of the table, for the router's own calls. */
-    public NodeConnection to(Node node) {
-        return to(node, RedisProtocol.RESP2);
+    /** Returns the shared connection to a node for the router's internal commands. */
+    public NodeConnection connectionTo(Node node) {
+        return connectionTo(node, RedisProtocol.RESP2);
     }
 
-    /** The shared connection to a node of the table, for clients that speak this protocol. */
-    public NodeConnection to(Node node, RedisProtocol spoken) {
-        List<NodeConnection> known = sharedByNode.get(node);
-        if (known == null) {
-            known = shared.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
-            sharedByNode.put(node, known);
+    /** Returns the shared connection to a node for the given protocol. */
+    public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
+        List<NodeConnection> connections = sharedByNode.get(node);
+        if (connections == null) {
+            connections = shared.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
+            sharedByNode.put(node, connections);
         }
-        for (int i = 0; i < known.size(); i++) {
-            if (known.get(i).protocol() == spoken) {
-                return known.get(i);
+        for (int i = 0; i < connections.size(); i++) {
+            if (connections.get(i).protocol() == protocol) {
+                return connections.get(i);
             }
         }
-        NodeConnection opened = NodeConnection.shared(node, spoken, dialer, versions, observer);
-        known.add(opened);
+        NodeConnection opened = NodeConnection.shared(node, protocol, dialer, versions, observer);
+        connections.add(opened);
         return opened;
     }
 
     /**
-     * The version in the name of a connection: no command goes there by an older table. So it is that of this loop's
-     * table, even if a newer one is published. A joining node gets that of the first table that will use it.
+     * Returns the topology version for a connection's client name, which promises that no further command is routed
+     * with an older table. This is the version that this loop has adopted, or for a joining node, the first pending
+     * version that uses it.
      */
     private long versionFor(Node node) {
-        if (!coming.isEmpty() && !table.uses(node)) {
-            for (RoutingTable next : coming) {
+        if (!pendingTables.isEmpty() && !table.uses(node)) {
+            for (RoutingTable next : pendingTables) {
                 if (next.uses(node)) {
                     return next.version();
                 }
@@ -242,30 +244,30 @@ public final class FleetLoop {
         return table.version();
     }
 
-    /** A new connection for one user, who must close it. It ends when it breaks. */
-    public NodeConnection exclusive(Node node, RedisProtocol spoken) {
-        NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, versions, broken -> {
+    /** Opens an exclusive connection, which the caller must close. It does not reconnect. */
+    public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
+        NodeConnection created = NodeConnection.exclusive(node, protocol, dialer, versions, broken -> {
             if (shared.containsKey(Endpoint.of(node))) {
-                to(node).kill(broken);
+                connectionTo(node).kill(broken);
             }
         });
         exclusive.removeIf(connection -> connection.isClosed() && connection.pending() == 0);
-        exclusive.add(own);
-        return own;
+        exclusive.add(created);
+        return created;
     }
 
-    /** Lets waiting commands pass a newer fence if their route still holds. From any thread. */
-    public void routes(Routes known) {
-        routes = known;
+    /** Sets the validator that lets queued commands pass a newer fence if their route is unchanged. Thread-safe. */
+    public void setRouteValidator(RouteValidator validator) {
+        routeValidator = validator;
     }
 
-    /** Exclusive connections to borrow. */
+    /** Returns the pool of exclusive connections. */
     public ConnectionPool pool() {
         return pool;
     }
 
-    /** The shared connections to a node that exist now. */
-    public List<NodeConnection> shared(Node node) {
+    /** Returns the existing shared connections to a node. */
+    public List<NodeConnection> sharedConnections(Node node) {
         return List.copyOf(shared.getOrDefault(Endpoint.of(node), List.of()));
     }
 
@@ -283,69 +285,68 @@ public final class FleetLoop {
         return state.connectFailure(node);
     }
 
-    /** The status of each shared connection. */
+    /** Returns the status of each shared connection. */
     public List<ConnectionStatus> connectionStatuses() {
         return allShared().stream().map(NodeConnection::status).toList();
     }
 
-    /** The time by the environment's clock, in nanoseconds. */
+    /** Returns the event loop's monotonic time, which is virtual in simulations. */
     public long nanoTime() {
         return loop.ticker().nanoTime();
     }
 
     /** Runs a task in this loop after a delay, and logs what it throws. */
-    public void after(long nanos, Runnable task) {
-        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
+    public void schedule(long delayNanos, Runnable task) {
+        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The router's options. */
     public FleetOptions options() {
         return state.options();
     }
 
-    /** The environment's bound on memory. */
-    public Memory memory() {
+    /** Returns the router's buffer memory budget. */
+    public MemoryBudget memory() {
         return environment.memory();
     }
 
-    /** The random generator; seeded in simulations. */
+    /** Returns the random generator, which is seeded in simulations. */
     public RandomGenerator random() {
         return environment.random();
     }
 
-    /** The event loop. */
-    public EventLoop loop() {
+    public EventLoop eventLoop() {
         return loop;
     }
 
-    /** What is to be flushed in this loop. */
-    public LoopFlush flush() {
+    /** Returns this loop's write batcher. */
+    public WriteBatcher flush() {
         return dialer.flush();
     }
 
-    /** From now on a watcher hears of each new table, in this loop, before a command is planned by it. From any thread. */
+    /** Registers a watcher, which is notified in this loop before any command uses a new table. Thread-safe. */
     public void watch(TableWatcher watcher) {
         watchers.add(watcher);
     }
 
-    /** Any node that owns keys, one after the other, and rather one that is not down; {@link Node#NONE} if there is none. */
-    public Node any() {
+    /**
+     * Returns a serving node in round-robin order, preferring nodes that are up; {@link Node#NONE} if there is none.
+     */
+    public Node anyNode() {
         List<Node> active = table.serving();
         for (int i = 0; i < active.size(); i++) {
-            Node node = active.get(Math.floorMod(turn++, active.size()));
-            if (!table.isOut(node) && !to(node).isDown()) {
+            Node node = active.get(Math.floorMod(roundRobinIndex++, active.size()));
+            if (!table.isOut(node) && !connectionTo(node).isDown()) {
                 return node;
             }
         }
         return active.isEmpty() ? Node.NONE : active.get(0);
     }
 
-    /** What became of the calls of this loop, by node. From any thread. */
+    /** Returns this loop's request metrics for each node. Thread-safe. */
     public Collection<NodeMeter> meters() {
         return dialer.meters().all();
     }
 
-    /** Whether the fleet is closed. */
     public boolean isClosed() {
         return closed;
     }

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How nodes are reached, and when they count as down.
+ * The options of a router.
  *
- * @param nodes how connections to nodes are kept
- * @param policy what becomes of commands for keys of a node that is down
- * @param checks when a node counts as down, and as up again
- * @param events hear of what happens
- * @param replication what is promised under a replicated topology
+ * @param nodes the connection options
+ * @param policy how to handle commands for a node that is down
+ * @param checks the health check settings
+ * @param events the listeners for topology and health changes
+ * @param replication the consistency settings for a replicated topology
  */
 public record FleetOptions(
         NodeOptions nodes,
@@ -24,17 +24,17 @@ public record FleetOptions(
         events = List.copyOf(events);
     }
 
-    /** Options with {@link ReplicationOptions#DEFAULT}. */
+    /** Creates options with {@link ReplicationOptions#DEFAULT}. */
     public FleetOptions(NodeOptions nodes, FailurePolicy policy, Checks checks, List<FleetEvents> events) {
         this(nodes, policy, checks, events, ReplicationOptions.DEFAULT);
     }
 
-    /** These with other promises under a replicated topology. */
+    /** Returns a copy with the given replication options. */
     public FleetOptions withReplication(ReplicationOptions other) {
         return new FleetOptions(nodes, policy, checks, events, other);
     }
 
-    /** Fail-fast, {@link Checks#DEFAULT}, and events go to the log. */
+    /** Returns the default options: fail-fast, {@link Checks#DEFAULT}, and events written to the log. */
     public static FleetOptions of(NodeOptions nodes) {
         return new FleetOptions(nodes, FailurePolicy.FAIL_FAST, Checks.DEFAULT, List.of(new FleetLog()));
     }
@@ -43,17 +43,17 @@ public record FleetOptions(
         return new FleetOptions(other, policy, checks, events, replication);
     }
 
-    /** These with another policy. */
+    /** Returns a copy with the given failure policy. */
     public FleetOptions withPolicy(FailurePolicy other) {
         return new FleetOptions(nodes, other, checks, events, replication);
     }
 
-    /** These with other checks. */
+    /** Returns a copy with the given health check settings. */
     public FleetOptions withChecks(Checks other) {
         return new FleetOptions(nodes, policy, other, events, replication);
     }
 
-    /** These with one more that hears of events. */
+    /** Returns a copy with an additional listener. */
     public FleetOptions plus(FleetEvents listener) {
         List<FleetEvents> all = new ArrayList<>(events);
         all.add(listener);

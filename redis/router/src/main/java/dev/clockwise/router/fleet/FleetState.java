@@ -15,145 +15,151 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a router: the latest table of them, and how each serves. Changes happen one at a time, and are reported in their
- * order; the table is read without a lock. Thread-safe.
+ * Holds a router's current routing table and the health of its nodes. Updates are serialized and reported in order;
+ * reading the table takes no lock. Thread-safe.
  */
 final class FleetState {
 
     private final FleetOptions options;
-    private final Consumer<Node> returning;
-    private final Map<String, NodeHealth> healths = new HashMap<>();
+    private final Consumer<Node> onRecovering;
+    private final Map<String, NodeHealth> healthById = new HashMap<>();
     private final Map<String, String> reportedJoiners = new HashMap<>();
-    private final Reachability reachability = new Reachability();
-    private final Loops loops;
+    private final ReachabilityTracker reachability = new ReachabilityTracker();
+    private final Scheduler scheduler;
     private volatile RoutingTable table;
 
-    /** Counts the times that commands began to wait for a failover. */
-    private long waits;
+    /** Identifies the latest failover wait, so that timers of earlier waits are ignored. */
+    private long failoverWaitId;
 
-    /** The event loops of the router. */
-    interface Loops {
+    /** Access to the router's event loops. */
+    interface Scheduler {
 
-        /** Lets each take the latest table. */
+        /** Makes every event loop adopt the latest table. */
         void wake();
 
-        /** Runs a task when commands have waited long enough for a failover. */
-        void afterPatience(Runnable task);
+        /** Runs a task when the failover wait expires. */
+        void afterFailoverWait(Runnable task);
     }
 
     /**
-     * The nodes of a topology.
+     * Creates the state.
      *
-     * @param returning hears, within the change, of a node that is coming back
+     * @param onRecovering called with the lock held when a node enters {@link NodeState#RETURNING}
      */
-    FleetState(RoutingTable first, FleetOptions options, Consumer<Node> returning, Loops loops) {
-        this.loops = loops;
+    FleetState(RoutingTable initial, FleetOptions options, Consumer<Node> onRecovering, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.options = options;
-        this.returning = returning;
-        this.table = first;
-        first.topology().nodes().forEach(node -> healths.put(node.id(), health(node)));
+        this.onRecovering = onRecovering;
+        this.table = initial;
+        initial.topology().nodes().forEach(node -> healthById.put(node.id(), newHealth(node)));
     }
 
     FleetOptions options() {
         return options;
     }
 
-    /** The latest table. */
     RoutingTable table() {
         return table;
     }
 
-    private NodeHealth health(Node node) {
-        return new NodeHealth(node, options.checks(), options.policy() == FailurePolicy.REROUTE, this::changed);
+    private NodeHealth newHealth(Node node) {
+        return new NodeHealth(
+                node, options.checks(), options.policy() == FailurePolicy.REROUTE, this::onNodeStateChanged);
     }
 
-    /** Commands wait no longer for the hold of this version. */
-    synchronized void overdue(long version) {
+    /** Makes commands fail instead of waiting for the hold of this version. */
+    synchronized void markHoldOverdue(long version) {
         if (table.version() == version) {
             table = table.asOverdue();
         }
     }
 
     /**
-     * Makes a table the present one, if it is newer. Nodes that keep their address keep their health.
+     * Makes a table current if it is newer. Nodes that keep their address keep their health.
      *
-     * @param first runs before the events are informed, which may be slow
+     * @param beforeListeners runs before the listeners, which may be slow
      */
-    synchronized void publish(RoutingTable next, Runnable first) {
+    synchronized void publish(RoutingTable next, Runnable beforeListeners) {
         Topology before = table.topology();
-        Topology now = next.topology();
+        Topology after = next.topology();
         if (next.version() <= table.version()) {
             return;
         }
         reportedJoiners.clear();
-        healths.keySet().removeIf(id -> now.node(id).isEmpty());
-        for (Node node : now.nodes()) {
+        healthById.keySet().removeIf(id -> after.node(id).isEmpty());
+        for (Node node : after.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
-                healths.put(node.id(), health(node));
+                healthById.put(node.id(), newHealth(node));
                 if (next.isCluster()) {
-                    reachability.forget(MovingKeys.server(node)); // left from an earlier time as a primary
+                    reachability.remove(MovingKeys.server(node)); // may be left over from when it was last a primary
                 }
             }
         }
         for (Node node : table.activeOrJoining()) {
             if (!next.has(Endpoint.of(node))) {
-                reachability.forget(MovingKeys.server(node));
+                reachability.remove(MovingKeys.server(node));
             }
         }
         if (next.membership() != null) {
-            beginPatience();
+            startFailoverWait();
         }
-        show(next);
-        first.run();
-        for (Node node : now.nodes()) {
-            Objects.requireNonNull(healths.get(node.id())).node(node);
+        updateTable(next);
+        beforeListeners.run();
+        for (Node node : after.nodes()) {
+            Objects.requireNonNull(healthById.get(node.id())).updateNode(node);
         }
         options.events().forEach(events -> events.onTopology(next.revision()));
     }
 
-    /** The table with what is known of its nodes: who stands in matters only where the policy reroutes. */
-    private void show(RoutingTable next) {
-        Set<String> out = new HashSet<>();
-        Set<String> back = new HashSet<>();
+    /**
+     * Sets the current table to {@code next} combined with node health. Nodes are ejected only under the reroute
+     * policy.
+     */
+    private void updateTable(RoutingTable next) {
+        Set<String> ejected = new HashSet<>();
+        Set<String> recovering = new HashSet<>();
         if (options.policy() == FailurePolicy.REROUTE) {
-            healths.forEach((id, health) -> {
+            healthById.forEach((id, health) -> {
                 switch (health.state()) {
-                    case DOWN -> out.add(id);
-                    case RETURNING -> back.add(id);
+                    case DOWN -> ejected.add(id);
+                    case RETURNING -> recovering.add(id);
                     default -> {}
                 }
             });
         }
-        table = next.membership() == null ? next.with(out, back) : next.with(reachability.next());
+        table = next.membership() == null ? next.with(ejected, recovering) : next.with(reachability.nextSnapshot());
     }
 
-    private void beginPatience() {
-        long wait = ++waits;
-        reachability.patient(true);
-        loops.afterPatience(() -> endPatience(wait));
+    private void startFailoverWait() {
+        long waitId = ++failoverWaitId;
+        reachability.setAwaitingFailover(true);
+        scheduler.afterFailoverWait(() -> endFailoverWait(waitId));
     }
 
-    private synchronized void endPatience(long wait) {
-        if (wait == waits) {
-            reachability.patient(false);
-            showReach();
+    private synchronized void endFailoverWait(long waitId) {
+        if (waitId == failoverWaitId) {
+            reachability.setAwaitingFailover(false);
+            publishReachability();
         }
     }
 
-    /** Under replication, a command goes by what is reachable. {@code news} returns whether it has changed that. */
-    private synchronized void reach(Predicate<Reachability> news) {
-        if (news.test(reachability) && table.membership() != null) {
-            beginPatience();
-            showReach();
+    /** Updates reachability, which replicated routing depends on. {@code update} returns whether anything changed. */
+    private synchronized void updateReachability(Predicate<ReachabilityTracker> update) {
+        if (update.test(reachability) && table.membership() != null) {
+            startFailoverWait();
+            publishReachability();
         }
     }
 
-    /** A new cause reaches the clients' errors, but does not make commands wait again. */
-    private synchronized void unreachable(String server, Object loop, String why) {
+    /**
+     * Records a failed connection attempt. A changed reason updates client errors but does not restart the failover
+     * wait.
+     */
+    private synchronized void onUnreachable(String server, Object loop, String reason) {
         String before = reachability.cause(server);
-        reach(known -> known.refused(server, loop, why));
-        if (before != null && !before.equals(why)) {
-            showReach();
+        updateReachability(tracker -> tracker.onConnectFailed(server, loop, reason));
+        if (before != null && !before.equals(reason)) {
+            publishReachability();
         }
     }
 
@@ -165,86 +171,88 @@ final class FleetState {
         }
     }
 
-    private void showReach() {
+    private void publishReachability() {
         if (table.membership() != null) {
-            show(table);
-            loops.wake();
+            updateTable(table);
+            scheduler.wake();
         }
     }
 
-    /** A server has seen this version. Nothing is served until the table has it. */
-    void behind(long version) {
-        reach(known -> known.sawVersion(version));
+    /** Stops serving keys until the table reaches a version that a server has reported. */
+    void onNewerVersionSeen(long version) {
+        updateReachability(tracker -> tracker.onVersionSeen(version));
     }
 
-    private void changed(Node node, NodeState before, NodeState now, String why) {
-        show(table);
+    private void onNodeStateChanged(Node node, NodeState before, NodeState after, String reason) {
+        updateTable(table);
         if (table.membership() != null) {
-            loops.wake();
+            scheduler.wake();
         }
-        options.events().forEach(events -> events.onNode(node, before, now, why));
-        if (now == NodeState.RETURNING) {
-            returning.accept(node);
+        options.events().forEach(events -> events.onNode(node, before, after, reason));
+        if (after == NodeState.RETURNING) {
+            onRecovering.accept(node);
         }
     }
 
-    /** Changes the health of a node, if that is still a member at this address. */
-    synchronized void report(Node node, Consumer<NodeHealth> news) {
-        NodeHealth health = healths.get(node.id());
+    /** Updates a node's health, unless the node has left the topology or changed its address. */
+    synchronized void updateHealth(Node node, Consumer<NodeHealth> update) {
+        NodeHealth health = healthById.get(node.id());
         if (health != null && Endpoint.of(node).isIn(table.topology())) {
-            news.accept(health);
+            update.accept(health);
         }
     }
 
     /**
-     * Hears of the connections of an event loop.
+     * Returns the connection observer for an event loop.
      *
-     * @param first whether it is the first of the loops: if each counted, one failure would be as many as there are loops
-     * @param reached hears of each connection that begins to serve
+     * @param controlLoop whether this loop's failures are counted; counting in every loop would multiply each failure
+     * @param onConnected called for each connection that becomes ready
      */
-    NodeObserver observer(boolean first, Consumer<Node> reached) {
+    NodeObserver observer(boolean controlLoop, Consumer<Node> onConnected) {
         return new NodeObserver() {
             @Override
-            public void connected(Node node) {
-                if (first) {
-                    report(node, NodeHealth::connected);
+            public void onConnected(Node node) {
+                if (controlLoop) {
+                    updateHealth(node, NodeHealth::onConnected);
                 }
-                reach(known -> known.connected(MovingKeys.server(node), this));
-                reached.accept(node);
+                updateReachability(tracker -> tracker.onConnected(MovingKeys.server(node), this));
+                onConnected.accept(node);
             }
 
             @Override
-            public void busy(Node node) {
-                report(node, NodeHealth::busy);
+            public void onBusy(Node node) {
+                updateHealth(node, NodeHealth::onBusy);
             }
 
             @Override
-            public void broke(Node node, String why) {
-                report(node, health -> health.broke(why));
+            public void onConnectionLost(Node node, String reason) {
+                updateHealth(node, health -> health.onConnectionLost(reason));
             }
 
             @Override
-            public void refused(Node node, String why) {
-                unreachable(MovingKeys.server(node), this, why);
-                report(node, first ? health -> health.failed(why) : health -> health.broke(why));
-                reportJoiner(node, why);
+            public void onConnectFailed(Node node, String reason) {
+                onUnreachable(MovingKeys.server(node), this, reason);
+                updateHealth(
+                        node,
+                        controlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));
+                reportJoiner(node, reason);
             }
         };
     }
 
-    private synchronized void reportJoiner(Node node, String why) {
+    private synchronized void reportJoiner(Node node, String reason) {
         boolean joins = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
-        if (joins && !why.equals(reportedJoiners.put(node.id(), why))) {
-            options.events().forEach(events -> events.onUnreachableJoiner(node, why));
+        if (joins && !reason.equals(reportedJoiners.put(node.id(), reason))) {
+            options.events().forEach(events -> events.onUnreachableJoiner(node, reason));
         }
     }
 
-    /** How each node serves, in the order of their ids. */
+    /** Returns the status of each node, ordered by id. */
     synchronized List<NodeStatus> statuses() {
         return table.topology().nodes().stream()
                 .map(node -> {
-                    NodeHealth health = Objects.requireNonNull(healths.get(node.id()));
-                    return new NodeStatus(node, health.state(), health.why());
+                    NodeHealth health = Objects.requireNonNull(healthById.get(node.id()));
+                    return new NodeStatus(node, health.state(), health.reason());
                 })
                 .toList();
     }

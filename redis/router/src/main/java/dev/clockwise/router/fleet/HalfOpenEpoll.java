@@ -10,13 +10,13 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Netty's epoll, fixed for half-closed sockets. Netty 4.2.18 removes a socket from epoll when it waits for no event, and
- * cannot add it again. A half-closed client then loses its replies as soon as a write must wait. Here such a socket stays.
- * It is edge-triggered meanwhile, so a hang-up wakes the thread only once.
+ * Works around a Netty epoll bug with half-closed sockets. Netty 4.2.18 removes a socket from epoll when it has no
+ * interest ops, and cannot add it again, so a half-closed client loses its replies as soon as a write blocks. This
+ * handler keeps such a socket registered in edge-triggered mode, in which a hang-up wakes the thread only once.
  */
 record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
 
-    private static final int MORE_POLLS = 3;
+    private static final int MAX_EXTRA_POLLS = 3;
 
     static IoHandlerFactory factory() {
         IoHandlerFactory netty = EpollIoHandler.newFactory();
@@ -25,7 +25,7 @@ record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new Staying(epoll.register(handle));
+        return new PersistentRegistration(epoll.register(handle));
     }
 
     @Override
@@ -35,9 +35,9 @@ record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
-        // While writes wait for the end of the turn, it reads what has arrived meanwhile. So fewer writes carry more.
+        // Poll again while a flush is pending, so that more data is batched into each write.
         int handled = epoll.run(context);
-        for (int polls = 0, last = handled; polls < MORE_POLLS && last > 0 && !context.canBlock(); polls++) {
+        for (int polls = 0, last = handled; polls < MAX_EXTRA_POLLS && last > 0 && !context.canBlock(); polls++) {
             last = epoll.run(context);
             handled += last;
         }
@@ -64,7 +64,7 @@ record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
         return epoll.isCompatible(type);
     }
 
-    private record Staying(IoRegistration socket) implements IoRegistration {
+    private record PersistentRegistration(IoRegistration socket) implements IoRegistration {
         @Override
         public long submit(IoOps events) {
             return socket.submit(events.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : events);

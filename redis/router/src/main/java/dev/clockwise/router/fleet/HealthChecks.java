@@ -4,8 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks each node again and again, over the connection that commands of one event loop take. */
+/** Sends periodic PINGs to each node over one event loop's shared connections. */
 final class HealthChecks implements AutoCloseable {
 
     private final FleetLoop loop;
@@ -23,12 +23,12 @@ final class HealthChecks implements AutoCloseable {
     private final ConnectionPolicy policy;
     private final long periodNanos;
     /** Nodes that have not answered the last check. */
-    private final Set<String> asked = new HashSet<>();
+    private final Set<String> awaitingReply = new HashSet<>();
 
     private @Nullable Future<?> timer;
     private volatile boolean closed;
 
-    /** Checks from an event loop on, unless they are off. */
+    /** Starts the checks, unless they are disabled. */
     HealthChecks(FleetLoop loop, FleetState state, ConnectionPolicy policy, Checks checks) {
         this.policy = policy;
         this.loop = loop;
@@ -36,14 +36,14 @@ final class HealthChecks implements AutoCloseable {
         Duration period = checks.period();
         this.periodNanos = period == null ? 0 : period.toNanos();
         if (period != null) {
-            loop.loop().execute(this::schedule);
+            loop.eventLoop().execute(this::schedule);
         }
     }
 
     private void schedule() {
         if (!closed) {
-            long part = loop.random().nextLong(-periodNanos / 10, periodNanos / 10 + 1);
-            timer = loop.loop().schedule(this::check, periodNanos + part, TimeUnit.NANOSECONDS);
+            long jitterNanos = loop.random().nextLong(-periodNanos / 10, periodNanos / 10 + 1);
+            timer = loop.eventLoop().schedule(this::check, periodNanos + jitterNanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -54,38 +54,38 @@ final class HealthChecks implements AutoCloseable {
 
     private void checkAll() {
         for (Node node : loop.table().active()) {
-            NodeConnection connection = loop.to(node);
+            NodeConnection connection = loop.connectionTo(node);
             if (!connection.isReady()) {
                 connection.connect();
-            } else if (asked.add(node.id())) {
+            } else if (awaitingReply.add(node.id())) {
                 connection.send(ping(node));
                 connection.maintain();
                 policy.onHealthCheck(loop, node);
             }
         }
-        // The target of a move gets no command whose refusal would show a failover.
+        // Move targets receive no client commands, so only a check can detect that they have failed over.
         loop.table().joining().forEach(node -> policy.onHealthCheck(loop, node));
     }
 
     private Call ping(Node node) {
-        return new OwnCall(
-                OwnCall.encode("PING"),
+        return new InternalCall(
+                InternalCall.encode("PING"),
                 reply -> {
                     String text = reply.toString(StandardCharsets.UTF_8);
-                    boolean good = text.equals("+PONG\r\n") || text.startsWith("-BUSY ");
+                    boolean healthy = text.equals("+PONG\r\n") || text.startsWith("-BUSY ");
                     report(
                             node,
-                            good
-                                    ? NodeHealth::checked
-                                    : health -> health.failed("it answers PING with " + Failure.shown(text)));
+                            healthy
+                                    ? NodeHealth::onCheckPassed
+                                    : health -> health.onFailure("it answers PING with " + Failure.sanitize(text)));
                 },
-                failure -> report(node, health -> health.failed("PING had no answer")));
+                failure -> report(node, health -> health.onFailure("no reply to PING")));
     }
 
     @Override
     public void close() {
         closed = true;
-        loop.loop().execute(() -> {
+        loop.eventLoop().execute(() -> {
             if (timer != null) {
                 timer.cancel(false);
             }
@@ -93,7 +93,7 @@ final class HealthChecks implements AutoCloseable {
     }
 
     private void report(Node node, Consumer<NodeHealth> result) {
-        asked.remove(node.id());
-        state.report(node, result);
+        awaitingReply.remove(node.id());
+        state.updateHealth(node, result);
     }
 }

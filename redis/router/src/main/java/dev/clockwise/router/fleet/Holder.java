@@ -4,29 +4,27 @@ import dev.clockwise.Node;
 import dev.clockwise.topology.document.Member;
 
 /**
- * A server that stores keys of a replicated topology, now or after the move.
+ * A server that stores copies of keys in a replicated topology, either now or after the current move.
  *
- * @param node its node
- * @param member its entry in the document
- * @param server its {@linkplain MovingKeys#server address}
- * @param present false if only the topology after the move has it
- *
+ * @param node the node
+ * @param member the node's entry in the replication section of the topology document
+ * @param server the {@linkplain MovingKeys#server server address}
+ * @param current false if the server is only in the topology after the move
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record Holder(Node node, Member member, String server, boolean present) {
+public record Holder(Node node, Member member, String server, boolean current) {
 
-    /** Whether it gets new writes. */
-    public boolean takesWrites() {
+    /** Returns whether new writes are replicated to this server. */
+    public boolean receivesWrites() {
         return member.state() != Member.State.OUT_OF_SYNC;
     }
 
-    /** Whether it may serve keys now. */
+    /** Returns whether this server has all acknowledged writes and may serve keys. */
     public boolean isInSync() {
-        return present && member.isInSync();
+        return current && member.isInSync();
     }
 
-    /** The node and its server, for people. */
     @Override
     public String toString() {
         return "node " + node.quotedId() + " (" + server + ")";

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of one version of a replicated topology: which are in sync, and which this router reaches. A {@link ReplicaSet}
- * applies it to a key. Immutable, and thread-safe.
+ * The servers of one version of a replicated topology, with their sync state and their reachability from this router.
+ * {@link ReplicaSet} resolves a key against it. Immutable and thread-safe.
  *
  * @hidden internal
  */
@@ -33,10 +33,10 @@ public final class Membership {
     private final Revision revision;
     private final Replication section;
     private final Map<String, Holder> byServer;
-    private final Reach reach;
+    private final ReachabilitySnapshot reachability;
     private final long hintsSince;
     private final int maxCopiesOutOfSync;
-    private final boolean calm;
+    private final boolean healthy;
 
     private Membership(Revision revision, Placement placement, @Nullable Placement next) {
         this.revision = revision;
@@ -48,60 +48,61 @@ public final class Membership {
         this.byServer = new LinkedHashMap<>();
         this.byId = index(section.members(), placement.topology(), true);
         this.byNextId = next == null ? Map.of() : index(section.next(), next.topology(), false);
-        this.reach = Reach.ALL;
+        this.reachability = ReachabilitySnapshot.ALL_REACHABLE;
         this.hintsSince = section.members().stream()
                 .filter(member -> member.missing() == Member.Missing.HINTED)
                 .mapToLong(Member::since)
                 .findFirst()
                 .orElse(0);
-        this.calm = section.notInSync().isEmpty() && section.outages().isEmpty();
+        this.healthy = section.notInSync().isEmpty() && section.outages().isEmpty();
         this.maxCopiesOutOfSync = section.maxCopiesOn(revision.topology(), section.notInSync());
     }
 
-    private Membership(Membership same, Reach reach) {
-        this.revision = same.revision;
-        this.section = same.section;
-        this.placement = same.placement;
-        this.next = same.next;
-        this.replicas = same.replicas;
-        this.nextReplicas = same.nextReplicas;
-        this.byServer = same.byServer;
-        this.byId = same.byId;
-        this.byNextId = same.byNextId;
-        this.reach = reach;
-        this.hintsSince = same.hintsSince;
-        this.maxCopiesOutOfSync = same.maxCopiesOutOfSync;
-        this.calm = !isBehind()
+    private Membership(Membership original, ReachabilitySnapshot reachability) {
+        this.revision = original.revision;
+        this.section = original.section;
+        this.placement = original.placement;
+        this.next = original.next;
+        this.replicas = original.replicas;
+        this.nextReplicas = original.nextReplicas;
+        this.byServer = original.byServer;
+        this.byId = original.byId;
+        this.byNextId = original.byNextId;
+        this.reachability = reachability;
+        this.hintsSince = original.hintsSince;
+        this.maxCopiesOutOfSync = original.maxCopiesOutOfSync;
+        this.healthy = !isBehind()
                 && section.notInSync().isEmpty()
                 && section.outages().isEmpty()
-                && holders().stream().allMatch(this::reaches);
+                && holders().stream().allMatch(this::isReachable);
     }
 
-    private Map<String, Holder> index(List<Member> members, Topology topology, boolean present) {
+    private Map<String, Holder> index(List<Member> members, Topology topology, boolean current) {
         Map<String, Holder> holders = new HashMap<>();
         for (Member member : members) {
             Node node = topology.node(member.id()).orElseThrow();
             String server = MovingKeys.server(node);
             Holder known = byServer.get(server);
-            if (known != null && (present || holders.containsValue(known))) {
+            if (known != null && (current || holders.containsValue(known))) {
                 throw new IllegalArgumentException(
                         "nodes " + known.node().quotedId() + " and " + node.quotedId() + " have one address, " + server
                                 + ", and replicas need distinct servers: give each node its own");
             }
             holders.put(
-                    member.id(), byServer.computeIfAbsent(server, none -> new Holder(node, member, server, present)));
+                    member.id(), byServer.computeIfAbsent(server, none -> new Holder(node, member, server, current)));
         }
         return holders;
     }
 
     /**
-     * The membership of a revision that has a replication section. It reaches every server.
+     * Returns the membership of a replicated revision, with every server considered reachable.
      *
-     * @throws IllegalArgumentException if the section does not fit, or two nodes share a server
+     * @throws IllegalArgumentException if the replication section does not match the topology, or two nodes share a
+     *     server
      */
     public static Membership of(Revision revision) {
-        Placement placed = Placement.of(revision.topology());
-        return of(revision, placed, revision.next().map(placed::changedTo).orElse(null));
+        Placement placement = Placement.of(revision.topology());
+        return of(revision, placement, revision.next().map(placement::changedTo).orElse(null));
     }
 
     static Membership of(Revision revision, Placement placement, @Nullable Placement next) {
@@ -109,48 +110,49 @@ public final class Membership {
         return new Membership(revision, placement, next);
     }
 
-    /** The same servers under another version. */
+    /** Returns a copy with another version. */
     public Membership withVersion(long other) {
         return new Membership(revision.withVersion(other), placement, next);
     }
 
-    Membership with(Reach other) {
+    Membership with(ReachabilitySnapshot other) {
         return new Membership(this, other);
     }
 
-    /** The document. */
     public Revision revision() {
         return revision;
     }
 
-    /** Its version. */
     public long version() {
         return revision.version();
     }
 
-    /** Its replication section. */
+    /** Returns the replication section of the topology document. */
     public Replication section() {
         return section;
     }
 
-    /** The present servers in the order of their ids, and then those that the move brings. */
+    /** Returns the current servers ordered by id, followed by those that the move adds. */
     public Collection<Holder> holders() {
         return Collections.unmodifiableCollection(byServer.values());
     }
 
-    /** The holder at a {@linkplain MovingKeys#server server}; null if there is none. */
-    public @Nullable Holder at(String server) {
+    /** Returns the holder with a {@linkplain MovingKeys#server server address}, or null. */
+    public @Nullable Holder holderAt(String server) {
         return byServer.get(server);
     }
 
-    /** The version from which primaries note hints; 0 while hints do not count. */
+    /**
+     * Returns the version since which primaries have recorded hints (keys that an out-of-sync node missed), or 0 if
+     * hints are not in use.
+     */
     public long hintsSince() {
         return hintsSince;
     }
 
-    /** Whether all nodes are in sync and reachable. Then each key's owner is its primary. */
-    public boolean isCalm() {
-        return calm;
+    /** Returns whether all nodes are in sync and reachable, in which case each key's owner is its primary. */
+    public boolean isHealthy() {
+        return healthy;
     }
 
     /** Returns a lower bound on the in-sync copies of any key that has one. */
@@ -163,49 +165,51 @@ public final class Membership {
         return !section.outages().isEmpty() || isInLegacyRecovery();
     }
 
-    /** Returns whether {@code recover} of release 1.0 has accepted a loss and not ended. It recorded no outage. */
+    /**
+     * Returns whether an unfinished {@code recover} of release 1.0 has accepted data loss. That release did not record
+     * outages.
+     */
     public boolean isInLegacyRecovery() {
         return section.outages().isEmpty() && maxCopiesOutOfSync > section.tolerated();
     }
 
     /** Returns the servers that this router cannot connect to, sorted. */
     public List<String> unreachableServers() {
-        return reach.unreachable().keySet().stream().sorted().toList();
+        return reachability.unreachable().keySet().stream().sorted().toList();
     }
 
-    /** Whether this router can connect to a server. */
-    public boolean reaches(Holder holder) {
-        return !reach.unreachable().containsKey(holder.server());
+    /** Returns whether this router can connect to a server. */
+    public boolean isReachable(Holder holder) {
+        return !reachability.unreachable().containsKey(holder.server());
     }
 
-    /** Why it cannot. */
-    public String cause(Holder holder) {
-        return reach.unreachable().getOrDefault(holder.server(), "it is reachable");
+    public String unreachableReason(Holder holder) {
+        return reachability.unreachable().getOrDefault(holder.server(), "it is reachable");
     }
 
-    /** Whether a server has reported a version that this router cannot read from the store. */
+    /** Returns whether a server has reported a version that this router cannot read from the store. */
     public boolean isBehind() {
-        return reach.newest() > version();
+        return reachability.newestSeenVersion() > version();
     }
 
-    /** Whether commands should wait for a failover or a promotion, because the trouble is recent. */
-    public boolean isPatient() {
-        return reach.patient();
+    /** Returns whether the last failure is recent enough that commands should wait for a failover or promotion. */
+    public boolean isAwaitingFailover() {
+        return reachability.awaitingFailover();
     }
 
-    long changes() {
-        return reach.changes();
+    long reachabilityChanges() {
+        return reachability.changeCount();
     }
 
-    /** The nodes that serve reads. If those that are reachable lack some keys, the unreachable ones count too. */
+    /** Returns the reachable in-sync nodes, or all in-sync nodes if the reachable ones may not cover every key. */
     List<Node> serving() {
         List<Holder> inSync = holders().stream().filter(Holder::isInSync).toList();
-        List<Holder> reached = inSync.stream().filter(this::reaches).toList();
+        List<Holder> reachable = inSync.stream().filter(this::isReachable).toList();
         List<Member> others = byId.values().stream()
-                .filter(holder -> !holder.isInSync() || !reaches(holder))
+                .filter(holder -> !holder.isInSync() || !isReachable(holder))
                 .map(Holder::member)
                 .toList();
-        return (section.mayHoldAllCopies(revision.topology(), others) ? inSync : reached)
+        return (section.mayHoldAllCopies(revision.topology(), others) ? inSync : reachable)
                 .stream().map(Holder::node).toList();
     }
 }

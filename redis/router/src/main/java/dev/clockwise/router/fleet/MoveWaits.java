@@ -9,53 +9,52 @@ import org.slf4j.LoggerFactory;
 public final class MoveWaits {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
-    /** The log comes so much later than the switch, when the commands that waited have left. */
-    private static final long LOG_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** Delays the log line after the cutover until the held commands have been sent. */
+    private static final long LOG_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The figures of one move. */
-    private static final class Figures {
+    private static final class MoveStats {
         private long commands;
         private long longestNanos;
     }
 
-    private Figures latest = new Figures();
+    private MoveStats latest = new MoveStats();
     private boolean moving;
     private long commands;
 
     MoveWaits() {}
 
-    /** A command has waited for so many nanoseconds. */
+    /** Records that a command was held for the given time. */
     public synchronized void add(long nanos) {
         commands++;
         latest.commands++;
         latest.longestNanos = Math.max(latest.longestNanos, nanos);
     }
 
-    /** How many commands have waited, in all moves. Those behind them in a pipeline are not counted. */
+    /** Returns the total number of held commands, excluding commands pipelined behind them. */
     public synchronized long commands() {
         return commands;
     }
 
-    /** The longest wait of a command in the present or last move. */
+    /** Returns the longest wait of a command in the current or last move. */
     public synchronized Duration longest() {
         return Duration.ofNanos(latest.longestNanos);
     }
 
-    synchronized void changed(RoutingTable now, FleetLoop loop) {
-        if (now.isMoving() && !moving) {
-            latest = new Figures();
-        } else if (!now.isMoving() && moving) {
-            Figures ended = latest;
-            loop.after(LOG_AFTER_NANOS, () -> log(now.version(), ended));
+    synchronized void onTableChanged(RoutingTable table, FleetLoop loop) {
+        if (table.isMoving() && !moving) {
+            latest = new MoveStats();
+        } else if (!table.isMoving() && moving) {
+            MoveStats stats = latest;
+            loop.schedule(LOG_DELAY_NANOS, () -> log(table.version(), stats));
         }
-        moving = now.isMoving();
+        moving = table.isMoving();
     }
 
-    private synchronized void log(long version, Figures ended) {
+    private synchronized void log(long version, MoveStats stats) {
         LOG.info(
                 "the move ended with version {}; commands that waited: {}, longest wait: {} ms",
                 version,
-                ended.commands,
-                TimeUnit.NANOSECONDS.toMillis(ended.longestNanos));
+                stats.commands,
+                TimeUnit.NANOSECONDS.toMillis(stats.longestNanos));
     }
 }

@@ -12,20 +12,23 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Says from where to where a key moves between two topologies. Routers and movers both ask here, so they agree. A key
- * moves if its server changes, whatever the ids of the nodes are. A replicated key moves if any of its servers does. Immutable, and thread-safe.
+ * Determines which keys move between two topologies, and between which servers. Routers and the mover share this class
+ * so that they agree.
+ *
+ * <p>A key moves if its server address changes, regardless of node ids. A replicated key moves if any of its servers
+ * changes. Immutable and thread-safe.
  */
 public final class MovingKeys {
 
     private final Placement before;
     private final Placement after;
 
-    /** By the id of the node. */
+    /** Server addresses by node id. */
     private final Map<String, String> serversBefore;
 
     private final Map<String, String> serversAfter;
 
-    /** On so many nodes each key is stored. */
+    /** The replication factor. */
     private final int copiesBefore;
 
     private final int copiesAfter;
@@ -40,46 +43,46 @@ public final class MovingKeys {
     }
 
     /**
-     * The keys that move between two topologies.
+     * Returns the keys that move between two topologies.
      *
      * @throws IllegalArgumentException if a node has no address
      */
     public static MovingKeys of(Topology before, Topology after) {
-        Placement placed = Placement.of(before);
-        return of(placed, placed.changedTo(after));
+        Placement placement = Placement.of(before);
+        return of(placement, placement.changedTo(after));
     }
 
-    /** The same for topologies that are placed already. */
+    /** Returns the keys that move between two placements. */
     public static MovingKeys of(Placement before, Placement after) {
         return new MovingKeys(before, 1, after, 1);
     }
 
-    /** The same move for keys that are stored on so many nodes before it, and after it. */
+    /** Returns a copy with the given replication factors before and after the move. */
     public MovingKeys withCopies(int beforeMove, int afterMove) {
         return new MovingKeys(before, beforeMove, after, afterMove);
     }
 
-    /** The way back. */
+    /** Returns the reverse move. */
     public MovingKeys reversed() {
         return new MovingKeys(after, copiesAfter, before, copiesBefore);
     }
 
-    /** Whether keys have replicas before the move or after it. */
+    /** Returns whether keys are replicated before or after the move. */
     public boolean isReplicated() {
         return copiesBefore > 1 || copiesAfter > 1;
     }
 
-    /** On so many nodes each key is stored after the move. */
+    /** Returns the replication factor after the move. */
     public int copiesAfter() {
         return copiesAfter;
     }
 
-    /** The {@linkplain #server servers} that store a key before the move, its owner's first. */
+    /** Returns the {@linkplain #server servers} that store a key before the move, starting with the owner. */
     public List<String> fromServers(byte[] key) {
         return holders(before, copiesBefore, serversBefore, key);
     }
 
-    /** The same after the move. */
+    /** Returns the servers that store a key after the move, starting with the owner. */
     public List<String> toServers(byte[] key) {
         return holders(after, copiesAfter, serversAfter, key);
     }
@@ -92,7 +95,7 @@ public final class MovingKeys {
         return found;
     }
 
-    /** Whether a server stores a key before the move, and not after it. */
+    /** Returns whether a server stores a key before the move but not after it. */
     public boolean leaves(byte[] key, String server) {
         return isReplicated()
                 ? !toServers(key).contains(server) && fromServers(key).contains(server)
@@ -106,52 +109,55 @@ public final class MovingKeys {
     }
 
     /**
-     * The server of a node: {@code host:port} in lower case. Two names of one host count as two servers here. So compare
-     * run ids before you delete a key. This parses the address: do not call it for each key.
+     * Returns a node's server address as lowercase {@code host:port}. Two names for the same host yield different
+     * addresses, so compare run ids before deleting keys. This method parses the address; do not call it per key.
      */
     public static String server(Node node) {
-        return NodeAddress.of(node).toString().toLowerCase(Locale.ROOT).intern(); // It is compared for each key.
+        return NodeAddress.of(node)
+                .toString()
+                .toLowerCase(Locale.ROOT)
+                .intern(); // Interned because it is compared for every key.
     }
 
-    /** The placement before the move. */
+    /** Returns the placement before the move. */
     public Placement before() {
         return before;
     }
 
-    /** The placement after the move. */
+    /** Returns the placement after the move. */
     public Placement after() {
         return after;
     }
 
-    /** The owner of a key before the move. */
+    /** Returns the owner of a key before the move. */
     public Node from(byte[] key) {
         return before.owner(key);
     }
 
-    /** The owner of a key after the move. */
+    /** Returns the owner of a key after the move. */
     public Node to(byte[] key) {
         return after.owner(key);
     }
 
-    /** The {@linkplain #server server} of a key before the move; empty if no node owns it. */
+    /** Returns the {@linkplain #server server} of a key before the move, or an empty string if the key has no owner. */
     public String fromServer(byte[] key) {
         return serversBefore.getOrDefault(from(key).id(), "");
     }
 
-    /** The {@linkplain #server server} of a key after the move; empty if no node owns it. */
+    /** Returns the {@linkplain #server server} of a key after the move, or an empty string if the key has no owner. */
     public String toServer(byte[] key) {
         return serversAfter.getOrDefault(to(key).id(), "");
     }
 
-    /** Whether the server of a key changes. */
+    /** Returns whether the key moves to another server. */
     public boolean moves(byte[] key) {
         return moves(key, key.length);
     }
 
     boolean moves(byte[] key, int length) {
         if (isReplicated()) {
-            byte[] whole = Arrays.copyOf(key, length);
-            return !fromServers(whole).equals(toServers(whole));
+            byte[] exactKey = Arrays.copyOf(key, length);
+            return !fromServers(exactKey).equals(toServers(exactKey));
         }
         return !serversBefore
                 .getOrDefault(before.owner(key, 0, length).id(), "")

@@ -2,32 +2,31 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 
-/** Whether one node serves, by its failures and good checks in a row. Not thread-safe. */
+/** The health state machine of one node, driven by consecutive failures and successful checks. Not thread-safe. */
 final class NodeHealth {
 
-    /** Hears of a change. */
     interface Listener {
-        void changed(Node node, NodeState before, NodeState now, String why);
+        void onStateChanged(Node node, NodeState oldState, NodeState newState, String reason);
     }
 
     private final Checks checks;
     private final Listener listener;
-    private final boolean returns;
+    private final boolean needsReadmission;
     private Node node;
     private NodeState state;
-    private int bad;
-    private int good;
-    private String why = "not tried yet";
+    private int consecutiveFailures;
+    private int consecutiveSuccesses;
+    private String reason = "not tried yet";
 
     /**
-     * The health of a node of which nothing is known, which counts as up.
+     * Creates the state machine. An active node starts as up.
      *
-     * @param returns whether a node that was down comes back by steps: {@link NodeState#RETURNING} first
+     * @param needsReadmission whether a recovered node passes through {@link NodeState#RETURNING}
      */
-    NodeHealth(Node node, Checks checks, boolean returns, Listener listener) {
+    NodeHealth(Node node, Checks checks, boolean needsReadmission, Listener listener) {
         this.node = node;
         this.checks = checks;
-        this.returns = returns;
+        this.needsReadmission = needsReadmission;
         this.listener = listener;
         this.state = node.isActive() ? NodeState.UP : NodeState.DRAINED;
     }
@@ -36,82 +35,85 @@ final class NodeHealth {
         return state;
     }
 
-    /** The last reason for its state. */
-    String why() {
-        return why;
+    /** Returns the latest reason for the current state. */
+    String reason() {
+        return reason;
     }
 
-    /** The node is another one of the same id now, or at least its weight is. */
-    void node(Node now) {
-        node = now;
-        if (now.isActive() == (state == NodeState.DRAINED)) {
-            change(now.isActive() ? NodeState.UP : NodeState.DRAINED, "its weight is " + now.weight());
+    /** Applies a changed node definition. A weight of 0 drains the node. */
+    void updateNode(Node updated) {
+        node = updated;
+        if (updated.isActive() == (state == NodeState.DRAINED)) {
+            transitionTo(updated.isActive() ? NodeState.UP : NodeState.DRAINED, "its weight is " + updated.weight());
         }
     }
 
-    /** A connection that had served broke: the node may have restarted, so that this reports no more than the first time. */
-    void broke(String cause) {
-        failed(cause, Math.max(bad, 1));
+    /**
+     * Records a broken connection. This counts as at most one failure, because a restart breaks many connections at
+     * once.
+     */
+    void onConnectionLost(String cause) {
+        onFailure(cause, Math.max(consecutiveFailures, 1));
     }
 
-    /** A connect or a check failed. */
-    void failed(String cause) {
-        failed(cause, bad + 1);
+    /** Records a failed connection attempt or health check. */
+    void onFailure(String cause) {
+        onFailure(cause, consecutiveFailures + 1);
     }
 
-    private void failed(String cause, int failures) {
-        why = cause;
-        good = 0;
-        bad = failures;
-        boolean often = bad >= checks.bad();
-        if (state == NodeState.RETURNING || (often && (state == NodeState.UP || state == NodeState.SUSPECT))) {
-            change(NodeState.DOWN, cause);
+    private void onFailure(String cause, int failures) {
+        reason = cause;
+        consecutiveSuccesses = 0;
+        consecutiveFailures = failures;
+        boolean thresholdReached = consecutiveFailures >= checks.bad();
+        if (state == NodeState.RETURNING
+                || (thresholdReached && (state == NodeState.UP || state == NodeState.SUSPECT))) {
+            transitionTo(NodeState.DOWN, cause);
         } else if (state == NodeState.UP) {
-            change(NodeState.SUSPECT, cause);
+            transitionTo(NodeState.SUSPECT, cause);
         }
     }
 
-    /** A connection is there: without checks that is all there is to know. */
-    void connected() {
+    /** Records a successful connection, which marks the node up if health checks are disabled. */
+    void onConnected() {
         if (checks.period() == null) {
-            succeeded(checks.good());
+            onSuccess(checks.good());
         }
     }
 
-    /** The node runs a script. It is alive, but this does not bring back a node that is down. */
-    void busy() {
-        succeeded(0);
+    /** Records a BUSY reply. The node is alive, but this does not count toward recovery from being down. */
+    void onBusy() {
+        onSuccess(0);
     }
 
-    /** A check was answered well. */
-    void checked() {
-        succeeded(1);
+    void onCheckPassed() {
+        onSuccess(1);
     }
 
-    private void succeeded(int times) {
-        bad = 0;
+    private void onSuccess(int successes) {
+        consecutiveFailures = 0;
         if (state == NodeState.SUSPECT) {
-            change(NodeState.UP, "it answers");
+            transitionTo(NodeState.UP, "it is responding");
         } else if (state == NodeState.DOWN) {
-            good += times;
-            if (good >= checks.good()) {
-                good = 0;
-                change(returns ? NodeState.RETURNING : NodeState.UP, "it answers again");
+            consecutiveSuccesses += successes;
+            if (consecutiveSuccesses >= checks.good()) {
+                consecutiveSuccesses = 0;
+                transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "it is responding again");
             }
         }
     }
 
-    /** A node that was coming back is up, or is down still. */
-    void returned(boolean up, String cause) {
+    /** Marks a recovering node as up, or as down if readmission failed. */
+    void onReadmissionDone(boolean up, String cause) {
         if (state == NodeState.RETURNING) {
-            change(up ? NodeState.UP : NodeState.DOWN, cause);
+            transitionTo(up ? NodeState.UP : NodeState.DOWN, cause);
         }
     }
 
-    private void change(NodeState now, String cause) {
-        NodeState before = state;
-        state = now;
-        why = cause;
-        listener.changed(node, before, now, cause);
+    private void transitionTo(NodeState newState, String cause) {
+        NodeState oldState = state;
+        state = newState;
+        reason = cause;
+        listener.onStateChanged(node, oldState, newState, cause);
     }
 }

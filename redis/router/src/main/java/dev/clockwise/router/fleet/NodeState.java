@@ -1,15 +1,18 @@
 package dev.clockwise.router.fleet;
 
-/** How a node serves, as the whole router sees it. */
+/** The health of a node as seen by a router. */
 public enum NodeState {
-    /** It answers. */
+    /** The node is responding. */
     UP,
-    /** It failed, but not so often in a row that it counts as down. */
+    /** The node has failed, but fewer than {@link Checks#bad()} times in a row. */
     SUSPECT,
-    /** It failed so often in a row that it counts as down until it has answered so often in a row. */
+    /**
+     * The node has reached the failure threshold, and stays down until {@link Checks#good()} consecutive checks
+     * succeed.
+     */
     DOWN,
-    /** It answers again, and what was written elsewhere meanwhile is being forgotten. */
+    /** The node is responding again, and the keys that were written to fallback nodes are being deleted. */
     RETURNING,
-    /** It is known, but its weight is 0, so that it owns nothing. */
+    /** The node has weight 0 and owns no keys. */
     DRAINED
 }

@@ -3,10 +3,10 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 
 /**
- * How a node serves.
+ * The health of a node, with an explanation.
  *
  * @param node the node
- * @param state its state
- * @param why the last reason for it, for people, on one line
+ * @param state the node's state
+ * @param why a human-readable, one-line reason for the state
  */
 public record NodeStatus(Node node, NodeState state, String why) {}

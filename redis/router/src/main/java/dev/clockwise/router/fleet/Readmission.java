@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is to be done before a node that was down serves again. Thread-safe.
+ * The cleanup that must run before a recovered node serves again. Thread-safe.
  *
  * @hidden internal
  */
@@ -13,10 +13,10 @@ import java.util.concurrent.CompletionStage;
 public interface Readmission {
 
     /**
-     * Begins. Meanwhile neither the node nor others serve its keys.
+     * Starts the cleanup. The node's keys are not served while it runs.
      *
-     * @return is done when the node may serve; fails if it may not yet, and the node counts as down until it has been
-     *     checked anew
+     * @return a stage that completes when the node may serve. If it fails, the node is down until it passes its health
+     *     checks again.
      */
     CompletionStage<Void> readmit(Fleet fleet, Node node);
 }

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holders of one key: its preference list, and behind that the holders that a move adds. It is loaded for one key after
- * another, and allocates nothing unless there is an outage. Not thread-safe.
+ * The servers that hold one key: its preference list, followed by any holders that a move adds. An instance is reused
+ * for successive keys, and allocates nothing unless there is an outage. Not thread-safe.
  *
  * @hidden internal
  */
@@ -26,10 +26,10 @@ public final class ReplicaSet {
     private Holder[] holders = {};
     private int size;
 
-    /** The holders before this index have the key under the present topology. */
-    private int present;
+    /** The number of holders in the current topology. */
+    private int currentCount;
 
-    /** The index of the primary, or {@link #present} if no holder is in sync. */
+    /** The index of the primary, or {@link #currentCount} if no holder is in sync. */
     private int primary;
 
     private int inSync;
@@ -44,10 +44,10 @@ public final class ReplicaSet {
             nextNodes = new Node[membership.nextReplicas];
             holders = new Holder[nodes.length + nextNodes.length];
         }
-        present = membership.placement.owners(key, 0, length, nodes);
-        primary = present;
+        currentCount = membership.placement.owners(key, 0, length, nodes);
+        primary = currentCount;
         inSync = 0;
-        for (int i = present - 1; i >= 0; i--) {
+        for (int i = currentCount - 1; i >= 0; i--) {
             holders[i] = Objects.requireNonNull(membership.byId.get(nodes[i].id()));
             if (holders[i].isInSync()) {
                 primary = i;
@@ -58,15 +58,17 @@ public final class ReplicaSet {
                 ? null
                 : membership
                         .section()
-                        .outageOf(Arrays.stream(nodes, 0, present).map(Node::id).toList())
+                        .outageOf(Arrays.stream(nodes, 0, currentCount)
+                                .map(Node::id)
+                                .toList())
                         .orElse(null);
         if (outage != null) {
-            primary = present;
+            primary = currentCount;
             inSync = 0;
         }
-        size = present;
-        int coming = membership.next == null ? 0 : membership.next.owners(key, 0, length, nextNodes);
-        for (int i = 0; i < coming; i++) {
+        size = currentCount;
+        int nextCount = membership.next == null ? 0 : membership.next.owners(key, 0, length, nextNodes);
+        for (int i = 0; i < nextCount; i++) {
             Holder holder = Objects.requireNonNull(membership.byNextId.get(nextNodes[i].id()));
             if (indexOf(holder) < 0) {
                 holders[size++] = holder;
@@ -80,22 +82,21 @@ public final class ReplicaSet {
         return load(membership, key, key.length);
     }
 
-    /** How many holders there are, with those that a move adds. */
+    /** Returns the number of holders, including those that a move adds. */
     public int size() {
         return size;
     }
 
-    /** How many the present topology gives the key. They come first. */
+    /** Returns the number of holders in the current topology. They come first. */
     public int copies() {
-        return present;
+        return currentCount;
     }
 
-    /** The holder at an index. */
     public Holder holder(int index) {
         return holders[index];
     }
 
-    /** The index of a holder; negative if it does not hold the key. */
+    /** Returns the index of a holder, or -1 if it does not hold the key. */
     public int indexOf(Holder holder) {
         for (int i = 0; i < size; i++) {
             if (holders[i].server().equals(holder.server())) {
@@ -105,19 +106,20 @@ public final class ReplicaSet {
         return -1;
     }
 
-    /** The first holder that is in sync; null if the key has no in-sync copy. */
+    /** Returns the first in-sync holder, or null if the key has no in-sync copy. */
     public @Nullable Holder primary() {
-        return primary == present ? null : holders[primary];
+        return primary == currentCount ? null : holders[primary];
     }
 
-    /** How many copies are in sync, with the primary's. */
+    /** Returns the number of in-sync copies, including the primary. */
     public int inSync() {
         return inSync;
     }
 
-    /** Whether the holder at an index gets the key's writes, but may lack the key. */
-    public boolean isRefilled(int index) {
-        return holders[index].takesWrites() && (index >= present || !holders[index].isInSync() || outage != null);
+    /** Returns whether the holder at an index receives new writes but may lack the key's existing value. */
+    public boolean needsResync(int index) {
+        return holders[index].receivesWrites()
+                && (index >= currentCount || !holders[index].isInSync() || outage != null);
     }
 
     /** Returns the outage that has left the key without an in-sync copy; null if there is none. */
@@ -125,26 +127,29 @@ public final class ReplicaSet {
         return outage;
     }
 
-    /** Returns the primary, or else a last holder that has kept its data; null if there is none. Joining ones come first. */
+    /**
+     * Returns the primary or, during an outage, a holder that was in sync last and has kept its data, preferring one
+     * that is rejoining. Returns null if there is none.
+     */
     public @Nullable Holder completeCopy() {
         Outage cause = outage;
         return cause == null
                 ? primary()
-                : Arrays.stream(holders, 0, present)
+                : Arrays.stream(holders, 0, currentCount)
                         .filter(holder -> cause.hasCompleteCopy(holder.member()))
-                        .max(Comparator.comparing(Holder::takesWrites))
+                        .max(Comparator.comparing(Holder::receivesWrites))
                         .orElse(null);
     }
 
-    /** Returns the holder with data that was in sync last, among those that take writes; null if none takes writes. */
+    /** Returns the holder with the most recent data among those that receive writes, or null if there is none. */
     public @Nullable Holder bestCopy() {
-        return Arrays.stream(holders, 0, present)
-                .filter(Holder::takesWrites)
+        return Arrays.stream(holders, 0, currentCount)
+                .filter(Holder::receivesWrites)
                 .max(Comparator.comparing(this::entryOf, BY_RECENCY))
                 .orElse(null);
     }
 
-    /** Returns the entry that tells how current a holder's copy of this key is. */
+    /** Returns the member entry that describes how current a holder's copy of this key is. */
     public Member entryOf(Holder holder) {
         return outage == null
                 ? holder.member()
@@ -153,7 +158,7 @@ public final class ReplicaSet {
 
     /** Returns the node that serves a channel of this name: the first in-sync holder, or else the owner. */
     public Holder channelHolder() {
-        for (int i = 0; i < present; i++) {
+        for (int i = 0; i < currentCount; i++) {
             if (holders[i].isInSync()) {
                 return holders[i];
             }
@@ -161,17 +166,17 @@ public final class ReplicaSet {
         return holders[0];
     }
 
-    /** Whether the primary must note the key for a holder that is out of sync. */
+    /** Returns whether the primary must record the key as a hint for an out-of-sync holder. */
     public boolean needsHint() {
-        for (int i = 0; i < present; i++) {
-            if (!holders[i].takesWrites() && holders[i].member().missing() == Member.Missing.HINTED) {
+        for (int i = 0; i < currentCount; i++) {
+            if (!holders[i].receivesWrites() && holders[i].member().missing() == Member.Missing.HINTED) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether a holder is about to replace the primary. */
+    /** Returns whether a holder is about to replace the primary. */
     public boolean awaitsPromotion() {
         for (int i = 0; i < primary; i++) {
             if (holders[i].member().state() == Member.State.PROMOTING) {
@@ -181,10 +186,10 @@ public final class ReplicaSet {
         return false;
     }
 
-    /** A holder that must get the key's writes, and that this router does not reach; null if there is none. */
-    public @Nullable Holder unreachable(Membership membership) {
+    /** Returns a holder that must receive the key's writes but is unreachable from this router, or null. */
+    public @Nullable Holder firstUnreachable(Membership membership) {
         for (int i = 0; i < size; i++) {
-            if (holders[i].takesWrites() && !membership.reaches(holders[i])) {
+            if (holders[i].receivesWrites() && !membership.isReachable(holders[i])) {
                 return holders[i];
             }
         }
@@ -193,9 +198,9 @@ public final class ReplicaSet {
 
     /** Returns the first holder that is in sync and reachable, other than {@code avoided}; null if there is none. */
     public @Nullable Holder reader(Membership membership, Node avoided) {
-        for (int i = primary; i < present; i++) {
+        for (int i = primary; i < currentCount; i++) {
             if (holders[i].isInSync()
-                    && membership.reaches(holders[i])
+                    && membership.isReachable(holders[i])
                     && !holders[i].node().equals(avoided)) {
                 return holders[i];
             }
@@ -203,14 +208,14 @@ public final class ReplicaSet {
         return null;
     }
 
-    /** Whether the primary has been the key's primary in every version from this one on. */
+    /** Returns whether the key has had the same primary in every version since the given one. */
     public boolean hasPrimarySince(long version) {
-        for (int i = 0; i <= primary && i < present; i++) {
+        for (int i = 0; i <= primary && i < currentCount; i++) {
             if (holders[i].member().since() > version) {
                 return false;
             }
         }
-        return primary < present;
+        return primary < currentCount;
     }
 
     /** Returns this thread's reusable instance. Its content is valid until the next {@code load}. */

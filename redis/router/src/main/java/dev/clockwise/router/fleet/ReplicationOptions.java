@@ -1,56 +1,59 @@
 package dev.clockwise.router.fleet;
 
 /**
- * What a router promises under a replicated topology. Without replication these have no effect.
+ * Consistency settings for a replicated topology. They have no effect without replication.
  *
- * @param acknowledge when a write is answered
- * @param minInSync the write quorum: a write is refused unless so many copies of its key are in sync. 0 stands for one less
- *     than the replicas. A number above the replicas stands for all
- * @param reads how keys are read
- * @param largestKey a key of more bytes may not grow, because each write copies all of it
- * @param lostKeys what becomes of keys that have lost every in-sync copy
+ * @param acknowledge when a write is acknowledged
+ * @param minInSync the write quorum: the number of in-sync copies that a key needs for a write to be accepted. 0 means
+ *     the replication factor minus one, and a value above the replication factor means all copies.
+ * @param reads the read consistency
+ * @param largestKey the size in bytes above which a key may not grow, because every write replicates the whole value
+ * @param lostKeys how to handle keys that have lost every in-sync copy
  */
 public record ReplicationOptions(
         Acknowledge acknowledge, int minInSync, Reads reads, int largestKey, LostKeys lostKeys) {
 
-    /** Writes wait for all in-sync replicas, reads go to the primary, and a key may have 1 MiB. */
+    /** Writes wait for all in-sync replicas, reads go to the primary, and keys are limited to 1 MiB. */
     public static final ReplicationOptions DEFAULT = new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20);
 
-    /** When a write is answered. */
+    /** When a write is acknowledged to the client. */
     public enum Acknowledge {
-        /** When all in-sync replicas have it. */
+        /** After all in-sync replicas have the write. */
         ALL,
-        /** When the primary has it. A failover may lose the last writes. */
+        /** After the primary has the write. A failover may lose the most recent writes. */
         PRIMARY
     }
 
-    /** How keys are read. */
+    /** The read consistency. */
     public enum Reads {
-        /** At the primary, or at the next in-sync replica while that is down. */
+        /** Read from the primary, or from the next in-sync replica while the primary is down. */
         PRIMARY,
-        /** At the primary, and answered when all in-sync replicas have the value. That costs as much as a write. */
+        /** Read from the primary, and reply once all in-sync replicas have the value. This costs as much as a write. */
         QUORUM
     }
 
-    /** What becomes of keys that have lost every in-sync copy. */
+    /** How to handle keys that have lost every in-sync copy. */
     public enum LostKeys {
-        /** Their commands fail until a last holder returns with its data, or an operator runs {@code clockwise recover}. */
+        /**
+         * Commands fail until a node with the latest copy returns with its data, or an operator runs
+         * {@code clockwise recover}.
+         */
         FAIL,
-        /** They are deleted as soon as one of their nodes answers, and are then served again. This suits caches. */
+        /** The keys are deleted as soon as one of their nodes responds, and reads then miss. This suits caches. */
         MISS
     }
 
-    /** Creates options under which lost keys fail. */
+    /** Creates options with {@link LostKeys#FAIL}. */
     public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey) {
         this(acknowledge, minInSync, reads, largestKey, LostKeys.FAIL);
     }
 
-    /** Returns these options with another treatment of lost keys. */
+    /** Returns a copy with the given handling of lost keys. */
     public ReplicationOptions withLostKeys(LostKeys other) {
         return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, other);
     }
 
-    /** Checks the limits. */
+    /** Validates the options. */
     public ReplicationOptions {
         if (minInSync < 0 || largestKey < 1) {
             throw new IllegalArgumentException(
@@ -59,7 +62,7 @@ public record ReplicationOptions(
         }
     }
 
-    /** The write quorum of a key that is stored on so many nodes. */
+    /** Returns the write quorum for a replication factor. */
     public int quorum(int copies) {
         return minInSync == 0 ? Math.max(1, copies - 1) : Math.min(minInSync, copies);
     }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router knows of a topology: where keys belong, and who serves them. A command is planned by one table from its
- * beginning to its end. Immutable, and thread-safe.
+ * A snapshot of the topology, node health and resharding state from which commands are routed. Each attempt of a
+ * command is planned with a single table. Immutable and thread-safe.
  */
 public final class RoutingTable {
 
@@ -21,8 +21,8 @@ public final class RoutingTable {
     private final Placement placement;
     private final List<Node> active;
 
-    /** Ids of nodes for which others stand in, and of those that are coming back; none but under a policy that reroutes. */
-    private final Set<String> out;
+    /** The ids of the nodes whose keys go to fallback nodes. Empty unless the policy is reroute. */
+    private final Set<String> ejected;
 
     private final Set<String> returning;
 
@@ -39,7 +39,7 @@ public final class RoutingTable {
             Placement placement,
             @Nullable MovingKeys moving,
             @Nullable Membership membership,
-            Set<String> out,
+            Set<String> ejected,
             Set<String> returning,
             boolean overdue,
             @Nullable ClusterFeed cluster) {
@@ -48,14 +48,14 @@ public final class RoutingTable {
         this.revision = revision;
         this.placement = placement;
         this.active = activeIn(topology);
-        this.out = out;
+        this.ejected = ejected;
         this.returning = returning;
         this.moving = moving;
         this.membership = membership;
-        // A primary of a cluster can get its first keys before the router learns of its slots.
-        List<Node> reached = isCluster() ? topology.nodes() : active;
-        this.serving = membership == null ? reached : membership.serving();
-        this.activeNext = moving == null ? reached : activeIn(moving.after().topology());
+        // A cluster primary can receive its first keys before the router sees its slots.
+        List<Node> routable = isCluster() ? topology.nodes() : active;
+        this.serving = membership == null ? routable : membership.serving();
+        this.activeNext = moving == null ? routable : activeIn(moving.after().topology());
         this.holds = revision.deadline().isPresent();
         this.overdue = overdue;
     }
@@ -64,86 +64,91 @@ public final class RoutingTable {
         return topology.nodes().stream().filter(Node::isActive).toList();
     }
 
-    /** A table in which no node is out. */
+    /** Returns a table in which no node is ejected. */
     static RoutingTable of(Revision revision, @Nullable ClusterFeed cluster) {
-        return plain(revision.version(), Placement.of(revision.topology()), cluster)
-                .then(revision);
+        return withoutMove(revision.version(), Placement.of(revision.topology()), cluster)
+                .advanceTo(revision);
     }
 
-    private static RoutingTable plain(long version, Placement placement, @Nullable ClusterFeed cluster) {
+    private static RoutingTable withoutMove(long version, Placement placement, @Nullable ClusterFeed cluster) {
         return new RoutingTable(
                 Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false, cluster);
     }
 
-    /** The table of a later document. It shares the placements that are built already. */
-    RoutingTable then(Revision later) {
-        Placement now = placement;
+    /** Returns the table for a newer revision, reusing placements that are already built. */
+    RoutingTable advanceTo(Revision newer) {
+        Placement newPlacement = placement;
         MovingKeys keys = moving;
-        if (!later.topology().equals(topology)
-                || !later.next().equals(revision.next())
-                || later.nextStoredReplicas() != revision.nextStoredReplicas()) {
-            now = placed(later.topology());
-            keys = later.next().isEmpty()
+        if (!newer.topology().equals(topology)
+                || !newer.next().equals(revision.next())
+                || newer.nextStoredReplicas() != revision.nextStoredReplicas()) {
+            newPlacement = placementFor(newer.topology());
+            keys = newer.next().isEmpty()
                     ? null
-                    : MovingKeys.of(now, placed(later.next().get()))
-                            .withCopies(later.storedReplicas(), later.nextStoredReplicas());
+                    : MovingKeys.of(newPlacement, placementFor(newer.next().get()))
+                            .withCopies(newer.storedReplicas(), newer.nextStoredReplicas());
         }
-        Membership members =
-                later.replication().isEmpty() ? null : Membership.of(later, now, keys == null ? null : keys.after());
-        return new RoutingTable(later, now, keys, members, Set.of(), Set.of(), false, cluster);
+        Membership members = newer.replication().isEmpty()
+                ? null
+                : Membership.of(newer, newPlacement, keys == null ? null : keys.after());
+        return new RoutingTable(newer, newPlacement, keys, members, Set.of(), Set.of(), false, cluster);
     }
 
-    private Placement placed(Topology wanted) {
-        Placement near = moving != null && isSame(moving.after().topology(), wanted) ? moving.after() : placement;
-        return near.topology().equals(wanted) ? near : near.changedTo(wanted);
+    private Placement placementFor(Topology target) {
+        Placement closest =
+                moving != null && equalsIgnoringEpoch(moving.after().topology(), target) ? moving.after() : placement;
+        return closest.topology().equals(target) ? closest : closest.changedTo(target);
     }
 
-    /** Whether a later document only carries on or ends this table's move, or changes which nodes are in sync. Then nothing more must be prepared. */
-    boolean foresees(Revision later) {
+    /**
+     * Returns whether a newer revision only continues or ends this table's move, or changes sync states, and so needs
+     * no new connections.
+     */
+    boolean isPreparedFor(Revision newer) {
         if (moving == null) {
             return membership != null
-                    && later.next().isEmpty()
-                    && later.topology().equals(topology);
+                    && newer.next().isEmpty()
+                    && newer.topology().equals(topology);
         }
         Topology after = moving.after().topology();
-        return later.next().isEmpty()
-                ? isSame(after, later.topology()) || isSame(topology, later.topology())
-                : isSame(topology, later.topology())
-                        && isSame(after, later.next().get());
+        return newer.next().isEmpty()
+                ? equalsIgnoringEpoch(after, newer.topology()) || equalsIgnoringEpoch(topology, newer.topology())
+                : equalsIgnoringEpoch(topology, newer.topology())
+                        && equalsIgnoringEpoch(after, newer.next().get());
     }
 
-    private static boolean isSame(Topology one, Topology other) {
-        return one.withEpoch(other.epoch()).equals(other);
+    private static boolean equalsIgnoringEpoch(Topology first, Topology second) {
+        return first.withEpoch(second.epoch()).equals(second);
     }
 
-    /** This table with others standing in for some nodes, and none for those that are coming back. */
-    RoutingTable with(Set<String> nodesOut, Set<String> nodesReturning) {
+    /** Returns a copy with the given ejected and recovering nodes. */
+    RoutingTable with(Set<String> ejectedIds, Set<String> returningIds) {
         return new RoutingTable(
                 revision,
                 placement,
                 moving,
                 membership,
-                Set.copyOf(nodesOut),
-                Set.copyOf(nodesReturning),
+                Set.copyOf(ejectedIds),
+                Set.copyOf(returningIds),
                 overdue,
                 cluster);
     }
 
-    /** This table with what the router knows about its replicated fleet. */
-    RoutingTable with(Reach reach) {
+    /** Returns a copy with the given reachability. */
+    RoutingTable with(ReachabilitySnapshot reachability) {
         return new RoutingTable(
                 revision,
                 placement,
                 moving,
-                membership == null ? null : membership.with(reach),
-                out,
+                membership == null ? null : membership.with(reachability),
+                ejected,
                 returning,
                 overdue,
                 cluster);
     }
 
     /**
-     * Which nodes are in sync; null if the topology is not replicated.
+     * Returns the replication state, or null if the topology is not replicated.
      *
      * @hidden internal
      */
@@ -152,27 +157,27 @@ public final class RoutingTable {
         return membership;
     }
 
-    /** The nodes that serve keys: the active ones, without those whose replicas serve in their place. */
+    /** Returns the active nodes, excluding those whose replicas are serving in their place. */
     public List<Node> serving() {
         return serving;
     }
 
-    /** Differs between two tables that may send a key to different connections. */
+    /** Returns a value that differs between two tables if they may route a key to different connections. */
     public long generation() {
-        return membership == null ? version() : version() ^ (membership.changes() << 40);
+        return membership == null ? version() : version() ^ (membership.reachabilityChanges() << 40);
     }
 
-    /** This table when its hold has lasted too long. */
+    /** Returns a copy in which the hold has timed out. */
     RoutingTable asOverdue() {
-        return new RoutingTable(revision, placement, moving, membership, out, returning, true, cluster);
+        return new RoutingTable(revision, placement, moving, membership, ejected, returning, true, cluster);
     }
 
-    /** The table after the switch, to prepare for it. Without a move it is this table. */
+    /** Returns the table as it will be after the cutover, or this table if no move is in progress. */
     public RoutingTable afterMove() {
-        return moving == null ? this : plain(version(), moving.after(), cluster);
+        return moving == null ? this : withoutMove(version(), moving.after(), cluster);
     }
 
-    /** Whether the nodes are the primaries of a Redis Cluster. */
+    /** Returns whether the nodes are the primaries of a Redis Cluster. */
     public boolean isCluster() {
         return cluster != null;
     }
@@ -187,99 +192,99 @@ public final class RoutingTable {
         return cluster;
     }
 
-    /** Whether a move is under way. */
+    /** Returns whether a move is in progress. */
     public boolean isMoving() {
         return moving != null;
     }
 
-    /** Whether a move is under way that takes this key to another server. */
+    /** Returns whether the current move transfers this key to another server. */
     public boolean moves(byte[] key) {
         return moves(key, key.length);
     }
 
-    /** The same for a key that is the first {@code length} bytes of an array. */
+    /** Like {@link #moves(byte[])}, for the key in the first {@code length} bytes of an array. */
     public boolean moves(byte[] key, int length) {
         return moving != null && moving.moves(key, length);
     }
 
-    /** Whether some commands must wait: for the switch, or for the copy of a big key. */
+    /** Returns whether some commands must wait, either for the cutover or for a big key to be copied. */
     public boolean holds() {
         return holds;
     }
 
-    /** Whether all commands on moving keys must wait. */
+    /** Returns whether the cutover is in progress, during which all commands on moving keys wait. */
     public boolean isSwitching() {
         return revision.state() == Revision.State.HOLDING;
     }
 
-    /** Whether the hold has lasted so long that commands fail instead of waiting. */
+    /** Returns whether the hold has timed out, so that commands fail instead of waiting. */
     public boolean isOverdue() {
         return overdue;
     }
 
-    /** Whether this node is a member at this address, now or after the move. */
+    /** Returns whether the topology contains this node id and address, now or after the move. */
     public boolean has(Endpoint endpoint) {
         return endpoint.isIn(topology)
                 || (moving != null && endpoint.isIn(moving.after().topology()));
     }
 
-    /** Whether commands may go to this node: it owns keys, or will after the move. */
+    /** Returns whether this node owns keys now or after the move. */
     public boolean uses(Node node) {
         return isActive(node) || activeNext.stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
     }
 
-    /** Whether this node owns keys at this address. */
+    /** Returns whether a node with this id and address currently owns keys. */
     public boolean isActive(Node node) {
         return Endpoint.of(node).isIn(topology)
                 && topology.node(node.id()).orElseThrow().isActive();
     }
 
-    /** The nodes that own no keys now, but will after the move. */
+    /** Returns the nodes that own no keys now but will after the move. */
     public List<Node> joining() {
         return activeNext.stream().filter(node -> !isActive(node)).toList();
     }
 
-    /** The nodes that own keys now or after the move. */
+    /** Returns the nodes that own keys now or after the move. */
     public List<Node> activeOrJoining() {
         return Stream.concat(active.stream(), joining().stream()).toList();
     }
 
-    /** The document that this table was made from. */
+    /** Returns the revision from which this table was built. */
     public Revision revision() {
         return revision;
     }
 
-    /** The version of that document. Tables, fences and names of connections go by it. */
+    /** Returns the revision's version, which is also used in fences and connection names. */
     public long version() {
         return revision.version();
     }
 
-    /** The topology. */
+    /** Returns the current topology. */
     public Topology topology() {
         return topology;
     }
 
-    /** Where keys belong. */
+    /** Returns the placement of the current topology. */
     public Placement placement() {
         return placement;
     }
 
-    /** The nodes that own keys, in the order of their ids. */
+    /** Returns the nodes that own keys, ordered by id. */
     public List<Node> active() {
         return active;
     }
 
-    /** Whether some node is out or coming back. */
+    /** Returns whether any node is ejected or recovering under {@link FailurePolicy#REROUTE}. */
     public boolean isRerouting() {
-        return !out.isEmpty() || !returning.isEmpty();
+        return !ejected.isEmpty() || !returning.isEmpty();
     }
 
-    /** Whether others stand in for a node. */
+    /** Returns whether a node is ejected, so that fallback nodes serve its keys. */
     public boolean isOut(Node node) {
-        return out.contains(node.id());
+        return ejected.contains(node.id());
     }
 
-    /** Whether a node is coming back, and neither it nor others serve its keys for a moment. */
+    /** Returns whether a node is recovering, during which its keys are briefly not served. */
     public boolean isReturning(Node node) {
         return returning.contains(node.id());
     }

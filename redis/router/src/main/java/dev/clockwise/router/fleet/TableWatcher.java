@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hears of routing tables in one event loop, before commands go by them.
+ * A listener for routing table changes in one event loop. It is notified before any command uses the new table.
  *
  * @hidden internal
  */
@@ -12,16 +12,17 @@ import java.util.concurrent.CompletableFuture;
 public interface TableWatcher {
 
     /**
-     * A table is on its way. It waits for the result, but for a second at most. Of a move only the first table comes here:
-     * prepare for {@link RoutingTable#afterMove} too. If that table holds commands, it is published already.
+     * Prepares for an upcoming table, whose publication waits up to one second for the result. During a move, this is
+     * called only for the first table, so implementations must also prepare for {@link RoutingTable#afterMove}. A table
+     * that holds commands has already been published.
      */
     default CompletableFuture<Void> prepare(RoutingTable next) {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** A table holds from now on. Be quick: during a move clients wait. */
-    void changed(RoutingTable now);
+    /** Called when a table takes effect. Must return quickly, because clients wait during a cutover. */
+    void onTableChanged(RoutingTable table);
 
-    /** A shared connection of this loop has reached a node, perhaps after a restart. Send nothing on it now. */
-    default void connected(Node node) {}
+    /** Called when a shared connection of this loop connects or reconnects. Must not send on that connection. */
+    default void onConnected(Node node) {}
 }

@@ -1,11 +1,10 @@
 /**
- * All nodes of a topology. Begin at {@code Fleet.change}. {@code FleetState} holds the present
- * {@code RoutingTable} and the health of each node, which {@code HealthChecks} feed. A {@code FleetLoop} holds the
- * connections of one event loop.
+ * The router's view of all nodes. {@link dev.clockwise.router.fleet.Fleet} applies topology changes. {@code FleetState}
+ * holds the current {@code RoutingTable} and the node health that {@code HealthChecks} reports. A {@code FleetLoop}
+ * holds the connections of one event loop, and notifies each {@code TableWatcher} of new tables.
  *
- * <p>A {@code TableWatcher} hears of each table. {@code redis.CommandExecutor} then moves blocked clients and resumes
- * held commands, {@code channels.SubscriptionHub} moves subscriptions, and {@code redis.LearnedCommands} asks new nodes.
- * Of a move, {@code MovingKeys} knows the keys, {@code HoldDeadline} ends it if it hangs, and {@code MoveWaits} measures it.
+ * <p>During resharding, {@code MovingKeys} identifies the affected keys, {@code HoldWatchdog} aborts a stuck move, and
+ * {@code MoveWaits} measures the delay to commands.
  */
 @NullMarked
 package dev.clockwise.router.fleet;

@@ -5,43 +5,42 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A key of the near cache. All event loops read it. Only the control loop changes its answers. */
+/** The near cache entry of one key. All event loops read it, but only the control loop changes its cached replies. */
 public final class HotKey {
 
     final byte[] key;
-    final Map<Query, Answer> answers = new ConcurrentHashMap<>();
+    final Map<CacheableRead, CachedReply> replies = new ConcurrentHashMap<>();
 
-    /** Null while its reads go to the node. */
-    volatile @Nullable Tracker tracker;
+    /** Null while the key is not tracked, in which case reads go to the node. */
+    volatile @Nullable TrackingConnection tracker;
 
-    /** When a write that names it was last answered through this router, in nanoseconds. */
-    private final AtomicLong writtenAt;
+    /** When this router last acknowledged a write to the key. */
+    private final AtomicLong writtenAtNanos;
 
-    /** Counts the times that its answers were dropped. */
-    long drops;
+    long invalidationCount;
 
     long bytes;
 
-    /** Before this time its reads go to the node, because they do not fit. */
-    long bypassedUntil;
+    /** Reads bypass the cache until this time, because the replies were too large to cache. */
+    long bypassedUntilNanos;
 
-    HotKey(byte[] key, long now) {
+    HotKey(byte[] key, long nowNanos) {
         this.key = key;
-        this.writtenAt = new AtomicLong(now);
-        this.bypassedUntil = now;
+        this.writtenAtNanos = new AtomicLong(nowNanos);
+        this.bypassedUntilNanos = nowNanos;
     }
 
-    /** A write that names it is about to be answered. Thread-safe. */
-    public void written(long now) {
-        writtenAt.accumulateAndGet(now, HotKey::later);
+    /** Records a write just before it is acknowledged. Thread-safe. */
+    public void onWrite(long nowNanos) {
+        writtenAtNanos.accumulateAndGet(nowNanos, HotKey::later);
     }
 
-    /** A client must get nothing that was read before this time, given its own mark. */
-    long oldest(long mark) {
-        return later(mark, writtenAt.get());
+    /** Returns the time after which a reply must have been validated for a client to read its own writes. */
+    long minReadNanos(long clientBarrierNanos) {
+        return later(clientBarrierNanos, writtenAtNanos.get());
     }
 
-    private static long later(long one, long other) {
-        return one - other > 0 ? one : other;
+    private static long later(long a, long b) {
+        return a - b > 0 ? a : b;
     }
 }

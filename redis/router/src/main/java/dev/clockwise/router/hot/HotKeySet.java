@@ -8,13 +8,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of the near cache at one moment. A lookup allocates nothing. Immutable. */
+/** An immutable hash set of the near cache's keys, with allocation-free lookup. */
 public final class HotKeySet {
 
     static final HotKeySet EMPTY = new HotKeySet(List.of(), 0);
 
-    /** A power of two, four times the most keys. */
-    private static final int SLOTS = 4 * NearCache.MOST_KEYS;
+    /** A power of two that keeps the load factor at or below 25%. */
+    private static final int SLOTS = 4 * NearCache.MAX_KEYS;
 
     private final List<HotKey> all;
     private final @Nullable HotKey[] slots = new HotKey[SLOTS];
@@ -32,20 +32,20 @@ public final class HotKeySet {
         }
     }
 
-    /** The set of these keys. Those that it has already keep their answers. */
-    HotKeySet then(List<byte[]> wanted, long now) {
+    /** Returns a set of the given keys. Existing entries keep their cached replies. */
+    HotKeySet withKeys(List<byte[]> names, long nowNanos) {
         List<HotKey> next = new ArrayList<>();
         long added = additions;
         for (Value.Text name :
-                new LinkedHashSet<>(wanted.stream().map(Value.Text::new).toList())) {
-            HotKey known = find(name.bytes());
-            added += known == null ? 1 : 0;
-            next.add(known == null ? new HotKey(name.bytes(), now) : known);
+                new LinkedHashSet<>(names.stream().map(Value.Text::new).toList())) {
+            HotKey existing = find(name.bytes());
+            added += existing == null ? 1 : 0;
+            next.add(existing == null ? new HotKey(name.bytes(), nowNanos) : existing);
         }
         return new HotKeySet(next, added);
     }
 
-    /** Keys mostly differ at their ends. */
+    /** Hashes only the last bytes, where keys usually differ. */
     private static int slot(ByteBuf bytes, int start, int length) {
         long end = length >= Long.BYTES
                 ? bytes.getLong(start + length - Long.BYTES)
@@ -53,17 +53,17 @@ public final class HotKeySet {
         return (int) (((end + length) * 0x9E3779B97F4A7C15L) >>> 40) % SLOTS;
     }
 
-    /** The key that is a range of a buffer; null if it is not hot. */
+    /** Returns the entry for the key in a buffer range, or null if the key is not hot. */
     public @Nullable HotKey find(ByteBuf bytes, int start, int length) {
         for (int slot = slot(bytes, start, length); ; slot = (slot + 1) % SLOTS) {
             HotKey key = slots[slot];
-            if (key == null || (key.key.length == length && isAt(key.key, bytes, start))) {
+            if (key == null || (key.key.length == length && matchesAt(key.key, bytes, start))) {
                 return key;
             }
         }
     }
 
-    private static boolean isAt(byte[] key, ByteBuf bytes, int start) {
+    private static boolean matchesAt(byte[] key, ByteBuf bytes, int start) {
         for (int i = key.length - 1; i >= 0; i--) {
             if (key[i] != bytes.getByte(start + i)) {
                 return false;
@@ -72,22 +72,20 @@ public final class HotKeySet {
         return true;
     }
 
-    /** The key of this name; null if it is not hot. */
+    /** Returns the entry for a key, or null if the key is not hot. */
     public @Nullable HotKey find(byte[] name) {
         return find(Unpooled.wrappedBuffer(name), 0, name.length);
     }
 
-    /** All of them. */
     public List<HotKey> all() {
         return all;
     }
 
-    /** Whether there is none. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** How many keys were ever added. */
+    /** Returns the total number of keys ever added. */
     public long additions() {
         return additions;
     }

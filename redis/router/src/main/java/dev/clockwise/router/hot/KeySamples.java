@@ -2,11 +2,11 @@ package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
 
-/** Takes the sampled keys of a router's commands. It is called in all event loops, and must not wait. */
+/** Receives sampled keys for hot key detection. Called from all event loops, and must not block. */
 @FunctionalInterface
 public interface KeySamples {
 
-    /** Drops them. */
+    /** Discards all samples. */
     KeySamples NONE = (key, access, node, commands) -> {};
 
     /** How a command uses its key. */
@@ -15,10 +15,10 @@ public interface KeySamples {
         CACHEABLE,
         /** Any other read. */
         READ,
-        /** It may write. */
+        /** A command that may write. */
         WRITE
     }
 
-    /** One sample stands for so many commands on this key. The node serves the key's reads. */
+    /** Records a sample that represents {@code commands} commands on a key. {@code node} serves the key's reads. */
     void add(byte[] key, Access access, Node node, int commands);
 }

@@ -6,7 +6,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.route.KeyPolicy;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,26 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the replies to reads of a few hot keys, for all event loops of a router. Each node that has such a key gets one {@link
- * Tracker}. Any new table empties the cache: so do a hold, a failover and a change of owner. Its public methods are thread-safe.
- * The rest runs in the control loop.
+ * Caches read replies for a few hot keys inside the router, shared by all event loops. One {@link TrackingConnection}
+ * per node receives invalidations. Any new routing table clears the cache, which covers resharding and failovers.
+ *
+ * <p>Public methods are thread-safe; all others run in the control loop.
  */
 public final class NearCache implements TableWatcher {
 
-    /** It keeps at most so many keys. */
-    public static final int MOST_KEYS = 64;
+    public static final int MAX_KEYS = 64;
 
-    static final int LARGEST_ANSWER = 256 << 10;
+    static final int MAX_REPLY_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(NearCache.class);
 
-    private static final int MOST_QUERIES = 256;
+    private static final int MAX_QUERIES_PER_KEY = 256;
 
-    /** About what an answer costs beside its bytes. */
-    private static final int OVERHEAD = 160;
+    /** Approximate memory per cached reply, excluding its bytes. */
+    private static final int ENTRY_OVERHEAD_BYTES = 160;
 
-    private static final int BEATS_PER_LEASE = 5;
-    private static final int STEADY_LEASES = 5;
+    private static final int HEARTBEATS_PER_LEASE = 5;
+    private static final int BACKOFF_RESET_LEASES = 5;
     private static final long BYPASS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     final long leaseNanos;
@@ -46,138 +46,146 @@ public final class NearCache implements TableWatcher {
 
     private final FleetLoop loop;
     private final KeyPolicy policy;
-    private final long mostBytes;
-    private final Map<String, Tracker> trackers = new LinkedHashMap<>();
+    private final long maxBytes;
+    private final Map<String, TrackingConnection> trackers = new LinkedHashMap<>();
 
-    /** When a node whose tracker has failed may get another, and how long it waits for that. */
-    private record Retry(long at, long waitNanos) {}
+    /** The backoff state of a node whose tracker has failed. */
+    private record Retry(long atNanos, long waitNanos) {}
 
     private final Map<String, Retry> retries = new HashMap<>();
 
     private volatile HotKeySet keys = HotKeySet.EMPTY;
     private RoutingTable table;
-    private boolean beating;
+    private boolean heartbeatRunning;
 
-    /** It must also be made to watch the control loop. */
+    /** Creates the cache. The caller must register it as a watcher of the control loop. */
     public NearCache(FleetLoop controlLoop, RoutingTable table, KeyPolicy policy, NearCacheOptions options) {
         this.loop = controlLoop;
         this.table = table;
         this.policy = policy;
         this.leaseNanos = options.lease().toNanos();
-        this.mostBytes = options.bytes();
+        this.maxBytes = options.bytes();
     }
 
-    /** From now on it caches these keys, or the first {@link #MOST_KEYS} of them, and releases all others. */
-    public void keep(List<byte[]> wanted) {
-        loop.loop().execute(() -> {
+    /** Replaces the set of cached keys with the first {@link #MAX_KEYS} of the given keys. */
+    public void setKeys(List<byte[]> hotKeys) {
+        loop.eventLoop().execute(() -> {
             HotKeySet before = keys;
-            keys = before.then(wanted.subList(0, Math.min(wanted.size(), MOST_KEYS)), loop.nanoTime());
+            keys = before.withKeys(hotKeys.subList(0, Math.min(hotKeys.size(), MAX_KEYS)), loop.nanoTime());
             before.all().stream().filter(key -> keys.find(key.key) != key).forEach(this::detach);
-            if (!beating) {
-                beat();
+            if (!heartbeatRunning) {
+                heartbeat();
             }
         });
     }
 
-    /** The keys that it is given now. */
+    /** Returns the current set of hot keys. */
     public HotKeySet keys() {
         return keys;
     }
 
-    /** Whether it answers reads of this key now. */
+    /** Returns whether reads of this key are currently served from the cache. */
     public boolean isCaching(byte[] key) {
         HotKey found = keys.find(key);
         return found != null && found.tracker != null;
     }
 
-    /** What it has done. */
     public NearCacheMeter meter() {
         return meter;
     }
 
-    /** Whether reads of a key under this table can be answered here, at once or after a fill. */
-    public boolean tracks(HotKey key, RoutingTable under) {
-        Tracker tracker = key.tracker;
-        return tracker != null && tracker.table == under;
+    /** Returns whether a key is tracked under the given table, so that its reads can be cached. */
+    public boolean tracks(HotKey key, RoutingTable routingTable) {
+        TrackingConnection tracker = key.tracker;
+        return tracker != null && tracker.table == routingTable;
     }
 
-    /** The kept answer, if it was confirmed after the client's mark and the key's, and within the lease. Else null. */
-    public @Nullable Answer find(HotKey key, Query query, long mark, long now) {
-        Tracker tracker = key.tracker;
+    /**
+     * Returns the cached reply if it was validated within the lease, after the client's barrier and after the key's
+     * last write; otherwise null.
+     */
+    public @Nullable CachedReply find(HotKey key, CacheableRead query, long clientBarrierNanos, long nowNanos) {
+        TrackingConnection tracker = key.tracker;
         if (tracker == null) {
             return null;
         }
-        long confirmedAt = tracker.confirmedAt;
-        Answer answer = key.answers.get(query);
-        boolean good = answer != null
-                && confirmedAt - key.oldest(mark) > 0
-                && now - confirmedAt < leaseNanos
-                && answer.livesAt(now);
-        if (good) {
+        long confirmedAt = tracker.validatedAtNanos;
+        CachedReply reply = key.replies.get(query);
+        boolean valid = reply != null
+                && confirmedAt - key.minReadNanos(clientBarrierNanos) > 0
+                && nowNanos - confirmedAt < leaseNanos
+                && reply.isValidAt(nowNanos);
+        if (valid) {
             meter.hits.increment();
         }
-        return good ? answer : null;
+        return valid ? reply : null;
     }
 
-    /** Asks for a fill. {@code then} runs in the control loop, with null if the read should go to the node. */
-    public void demand(HotKey key, Query query, long mark, Consumer<@Nullable Answer> then) {
-        long after = key.oldest(mark);
-        loop.loop().execute(() -> {
-            Tracker tracker = key.tracker;
+    /**
+     * Requests a cache fill. The callback runs in the control loop, and receives null if the read should go to the
+     * node.
+     */
+    public void requestFill(
+            HotKey key, CacheableRead query, long clientBarrierNanos, Consumer<@Nullable CachedReply> callback) {
+        long minReadNanos = key.minReadNanos(clientBarrierNanos);
+        loop.eventLoop().execute(() -> {
+            TrackingConnection tracker = key.tracker;
             if (tracker == null) {
-                then.accept(null);
+                callback.accept(null);
             } else {
-                tracker.demand(new Tracker.Demand(key, query, after, then));
+                tracker.requestFill(new TrackingConnection.FillRequest(key, query, minReadNanos, callback));
             }
         });
     }
 
-    /** Whether the answer of a fill may still be given to the read that has waited for it. */
-    public boolean accepts(Answer filled, long now) {
-        boolean good = filled.livesAt(now);
-        if (good) {
+    /** Returns whether a filled reply is still fresh enough for the read that waited for it. */
+    public boolean accepts(CachedReply filled, long nowNanos) {
+        boolean valid = filled.isValidAt(nowNanos);
+        if (valid) {
             meter.hits.increment();
         }
-        return good;
+        return valid;
     }
 
     @Override
-    public void changed(RoutingTable now) {
-        table = now;
+    public void onTableChanged(RoutingTable newTable) {
+        table = newTable;
         retries.clear();
         List.copyOf(trackers.values()).forEach(this::close);
     }
 
-    private void beat() {
-        beating = !keys.isEmpty() && !loop.isClosed();
-        if (beating) {
-            loop.table(); // lets this hear of a new one
-            loop.after(leaseNanos / BEATS_PER_LEASE, this::beat);
+    private void heartbeat() {
+        heartbeatRunning = !keys.isEmpty() && !loop.isClosed();
+        if (heartbeatRunning) {
+            loop.table(); // adopts a new table, if there is one
+            loop.schedule(leaseNanos / HEARTBEATS_PER_LEASE, this::heartbeat);
         }
-        Map<Tracker, List<HotKey>> tracked = attach();
-        for (Tracker tracker : List.copyOf(trackers.values())) {
-            List<HotKey> its = tracked.get(tracker);
-            if (its == null) {
+        Map<TrackingConnection, List<HotKey>> tracked = attach();
+        for (TrackingConnection tracker : List.copyOf(trackers.values())) {
+            List<HotKey> trackedKeys = tracked.get(tracker);
+            if (trackedKeys == null) {
                 close(tracker);
             } else {
-                tracker.beat(its);
+                tracker.heartbeat(trackedKeys);
             }
         }
     }
 
-    /** Gives each key the tracker of its node, once that is ready. Returns the keys of each tracker. */
-    private Map<Tracker, List<HotKey>> attach() {
-        Map<Tracker, List<HotKey>> tracked = new HashMap<>();
-        long now = loop.nanoTime();
+    /** Assigns each key to its node's tracker once the tracker is ready, and returns the keys by tracker. */
+    private Map<TrackingConnection, List<HotKey>> attach() {
+        Map<TrackingConnection, List<HotKey>> tracked = new HashMap<>();
+        long nowNanos = loop.nanoTime();
         for (HotKey key : loop.isClosed() ? List.<HotKey>of() : keys.all()) {
-            Node node = Planner.server(table, policy, key.key, KeyPolicy.Use.READ);
+            Node node = RoutePlanner.servingNode(table, policy, key.key, KeyPolicy.Use.READ);
             Retry retry = retries.get(node.id());
-            if (node.isNone() || now - key.bypassedUntil < 0 || (retry != null && now - retry.at() < 0)) {
+            if (node.isNone()
+                    || nowNanos - key.bypassedUntilNanos < 0
+                    || (retry != null && nowNanos - retry.atNanos() < 0)) {
                 continue;
             }
-            Tracker tracker = trackers.get(node.id());
+            TrackingConnection tracker = trackers.get(node.id());
             if (tracker == null) {
-                tracker = new Tracker(this, loop, table, node);
+                tracker = new TrackingConnection(this, loop, table, node);
                 trackers.put(node.id(), tracker);
                 tracker.start();
             }
@@ -187,31 +195,33 @@ public final class NearCache implements TableWatcher {
         return tracked;
     }
 
-    void ready() {
+    void onTrackerReady() {
         attach();
     }
 
-    void lost(Tracker tracker, @Nullable String refusal) {
-        long now = loop.nanoTime();
+    void onTrackerLost(TrackingConnection tracker, @Nullable String refusal) {
+        long nowNanos = loop.nanoTime();
         Retry last = retries.get(tracker.node.id());
         // The wait doubles while trackers fail within a few leases.
-        long before = last == null || now - last.at() > STEADY_LEASES * leaseNanos ? 0 : last.waitNanos();
+        long previousWaitNanos =
+                last == null || nowNanos - last.atNanos() > BACKOFF_RESET_LEASES * leaseNanos ? 0 : last.waitNanos();
         boolean refused = refusal != null && !refusal.startsWith("BUSY ");
-        long wait = refused ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * before));
-        if (wait == BYPASS_NANOS && before < BYPASS_NANOS) {
+        long waitNanos = refused ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * previousWaitNanos));
+        if (waitNanos == BYPASS_NANOS && previousWaitNanos < BYPASS_NANOS) {
             LOG.warn(
                     "the near cache cannot track keys at node {}, so their reads go to the node: {}",
                     tracker.node.quotedId(),
                     refused
-                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.shown(String.valueOf(refusal)) + ")"
+                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.sanitize(String.valueOf(refusal))
+                                    + ")"
                             : "it does not answer within half a lease; raise the lease");
         }
-        retries.put(tracker.node.id(), new Retry(now + wait, wait));
+        retries.put(tracker.node.id(), new Retry(nowNanos + waitNanos, waitNanos));
         close(tracker);
         meter.resets.increment();
     }
 
-    private void close(Tracker tracker) {
+    private void close(TrackingConnection tracker) {
         trackers.remove(tracker.node.id(), tracker);
         keys.all().stream().filter(key -> key.tracker == tracker).forEach(this::detach);
         tracker.close();
@@ -219,12 +229,12 @@ public final class NearCache implements TableWatcher {
 
     private void detach(HotKey key) {
         key.tracker = null;
-        drop(key);
+        clear(key);
     }
 
-    private void drop(HotKey key) {
-        key.answers.clear();
-        key.drops++;
+    private void clear(HotKey key) {
+        key.replies.clear();
+        key.invalidationCount++;
         meter.bytes.addAndGet(-key.bytes);
         key.bytes = 0;
     }
@@ -233,29 +243,32 @@ public final class NearCache implements TableWatcher {
         HotKey key = keys.find(name);
         if (key != null) {
             meter.invalidations.increment();
-            drop(key);
+            clear(key);
         }
     }
 
     void invalidateAll() {
-        keys.all().forEach(this::drop);
+        keys.all().forEach(this::clear);
     }
 
-    /** Reads of this key go to its node for a while. Else each would first wait for a fill in vain. */
+    /**
+     * Sends reads of a key directly to its node for a while, so that they do not wait for fills that cannot be cached.
+     */
     void bypass(HotKey key) {
-        key.bypassedUntil = loop.nanoTime() + BYPASS_NANOS;
+        key.bypassedUntilNanos = loop.nanoTime() + BYPASS_NANOS;
         detach(key);
     }
 
-    void store(HotKey key, Query query, Answer answer) {
-        Answer old = key.answers.get(query);
-        long more = old == null ? (long) answer.bytes() + query.bytes() + OVERHEAD : answer.bytes() - old.bytes();
-        if (meter.bytes.get() + more > mostBytes || (old == null && key.answers.size() == MOST_QUERIES)) {
+    void store(HotKey key, CacheableRead query, CachedReply reply) {
+        CachedReply old = key.replies.get(query);
+        long addedBytes =
+                old == null ? (long) reply.bytes() + query.bytes() + ENTRY_OVERHEAD_BYTES : reply.bytes() - old.bytes();
+        if (meter.bytes.get() + addedBytes > maxBytes || (old == null && key.replies.size() == MAX_QUERIES_PER_KEY)) {
             bypass(key);
             return;
         }
-        key.answers.put(query, answer);
-        key.bytes += more;
-        meter.bytes.addAndGet(more);
+        key.replies.put(query, reply);
+        key.bytes += addedBytes;
+        meter.bytes.addAndGet(addedBytes);
     }
 }

@@ -8,9 +8,9 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.node.Call;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Puts the near cache in front of any backend. Not thread-safe. */
-record NearCacheBackend(Backend delegate, NearReads reads) implements Backend {
+record NearCacheBackend(Backend delegate, NearCacheReader reads) implements Backend {
 
     @Override
     public boolean tryExecute(Command command) {
@@ -36,7 +36,7 @@ record NearCacheBackend(Backend delegate, NearReads reads) implements Backend {
     }
 
     @Override
-    public Planner planner() {
+    public RoutePlanner planner() {
         return delegate.planner();
     }
 
@@ -51,7 +51,7 @@ record NearCacheBackend(Backend delegate, NearReads reads) implements Backend {
     }
 
     @Override
-    public boolean requiresEmptyPipeline(Treatment treatment) {
+    public boolean requiresEmptyPipeline(RoutingMode treatment) {
         return delegate.requiresEmptyPipeline(treatment);
     }
 

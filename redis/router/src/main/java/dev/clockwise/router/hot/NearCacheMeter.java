@@ -3,7 +3,7 @@ package dev.clockwise.router.hot;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a near cache has done. Thread-safe. */
+/** The metrics of a near cache. Thread-safe. */
 public final class NearCacheMeter {
 
     final LongAdder hits = new LongAdder();
@@ -12,27 +12,27 @@ public final class NearCacheMeter {
     final LongAdder resets = new LongAdder();
     final AtomicLong bytes = new AtomicLong();
 
-    /** So many reads it has answered. */
+    /** Returns the number of reads served from the cache. */
     public long hits() {
         return hits.sum();
     }
 
-    /** So many reads it has sent to nodes. */
+    /** Returns the number of reads sent to nodes to fill the cache. */
     public long fills() {
         return fills.sum();
     }
 
-    /** So often a node has reported that a cached key has changed. */
+    /** Returns the number of invalidations received for cached keys. */
     public long invalidations() {
         return invalidations.sum();
     }
 
-    /** So often a tracking connection was lost, or was silent for half a lease. */
+    /** Returns how often a tracking connection was lost or was unresponsive for half a lease. */
     public long resets() {
         return resets.sum();
     }
 
-    /** The memory of its answers. */
+    /** Returns the memory used by cached replies. */
     public long bytes() {
         return bytes.get();
     }

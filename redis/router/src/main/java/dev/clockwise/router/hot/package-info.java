@@ -1,4 +1,4 @@
-/** Hot keys: each event loop samples its commands, and a near cache answers the reads of the keys that it is given. */
+/** Hot key support: command sampling for detection, and a near cache that serves reads of the detected keys. */
 @NullMarked
 package dev.clockwise.router.hot;
 

@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command at one node: bytes that leave, and what becomes of the answer. It ends once, by {@link #answered} or {@link
- * #failed}. Used in one event loop.
+ * A request to one node, together with the handling of its result. Exactly one of {@link #onReply} and
+ * {@link #onFailure} is called. Confined to one event loop.
  *
  * @hidden internal
  */
@@ -15,159 +15,158 @@ public abstract class Call {
 
     private final ByteBuf frame;
     private final boolean repeatable;
-    private boolean marked;
-    /** How often it was written. */
-    private int sent;
+    private boolean needsEndMarker;
+    private int sendCount;
 
-    private boolean over;
-    /** When it fails, in nanoseconds. */
-    long deadline;
-    /** The newest version that is known to send it to its node. */
-    long routedUnder;
-    /** The version that the connection's name should get before this call leaves. */
-    long nameBefore;
+    private boolean done;
+    long deadlineNanos;
+    /** The newest topology version known to route this call to its node. */
+    long routingVersion;
+    /** The topology version that the connection's client name must carry before this call is sent. */
+    long requiredNameVersion;
 
     private @Nullable CommandKind kind;
     private @Nullable NodeMeter meter;
-    private long begun;
-    private @Nullable Runnable onEnd;
+    private long startNanos;
+    private @Nullable Runnable onDone;
 
     /**
-     * A call.
+     * Creates a call.
      *
-     * @param frame its bytes, which it owns
-     * @param repeatable whether it may be sent a second time when nobody knows what became of the first: a read
+     * @param frame the encoded request; the call takes ownership of it
+     * @param repeatable whether the call is a read, which may be resent once if its outcome is unknown
      */
     protected Call(ByteBuf frame, boolean repeatable) {
         this.frame = frame;
         this.repeatable = repeatable;
     }
 
-    /** This, counted as a call of a kind; one without a kind is not counted. */
-    public final Call countedAs(CommandKind kindOfCommand) {
-        kind = kindOfCommand;
+    /** Sets the command kind for metrics, and returns this call. A call without a kind is not counted. */
+    public final Call countedAs(CommandKind commandKind) {
+        kind = commandKind;
         return this;
     }
 
-    /** This, with an end mark if its reply can look like several replies. */
-    public final Call markedIf(boolean needed) {
-        marked = needed;
+    /**
+     * Requests an end marker, which is needed if the reply could be mistaken for several replies. Returns this call.
+     */
+    public final Call withEndMarkerIf(boolean needed) {
+        needsEndMarker = needed;
         return this;
     }
 
-    final boolean isMarked() {
-        return marked;
+    final boolean needsEndMarker() {
+        return needsEndMarker;
     }
 
-    /** It was routed under this version, is to be sent from this moment on, and counts by a meter. */
-    final void begin(NodeMeter by, long nanoTime, long version) {
-        meter = by;
-        begun = nanoTime;
-        routedUnder = version;
+    /** Records the meter, start time and routing version when the call is queued. */
+    final void begin(NodeMeter nodeMeter, long nanoTime, long version) {
+        meter = nodeMeter;
+        startNanos = nanoTime;
+        routingVersion = version;
     }
 
-    /** The node's reply, which this owns from now on. */
-    protected abstract void answered(ByteBuf reply);
+    /** Called with the node's reply. The implementation takes ownership of the buffer. */
+    protected abstract void onReply(ByteBuf reply);
 
-    /** There will be no reply. The frame is released after this. */
-    protected abstract void failed(Failure failure);
+    /** Called if there will be no reply. The frame is released afterward. */
+    protected abstract void onFailure(Failure failure);
 
-    /** Whether a reply counts as an error of its node. */
+    /** Returns whether a reply counts as an error in the node's metrics. */
     protected boolean isError(ByteBuf reply) {
         return RedisProtocol.isError(reply);
     }
 
-    /** Whether nobody wants the answer any more, so that it need not be sent. */
+    /** Returns whether the reply is no longer needed, so that the call need not be sent. */
     protected boolean isAbandoned() {
         return false;
     }
 
-    /** Who sent it; null for the router itself. */
+    /** Returns the identity of the client, or null for an internal call. */
     protected @Nullable Object sender() {
         return null;
     }
 
-    /** Whether it only reads. */
     final boolean isRead() {
         return repeatable;
     }
 
-    /** How long it may block at the node, on top of the usual timeout: {@link Long#MAX_VALUE} for ever. */
-    protected long blocksNanos() {
+    /**
+     * Returns how long the call may block on the node in addition to the reply timeout; {@link Long#MAX_VALUE} for no
+     * limit.
+     */
+    protected long maxBlockNanos() {
         return 0;
     }
 
-    /** Notes that its bytes are written. */
-    final void sending() {
-        sent++;
+    final void markSent() {
+        sendCount++;
         if (meter != null && kind != null) {
-            meter.sent(size());
+            meter.recordSent(size());
         }
     }
 
-    /** How many bytes there are to write, as long as it has not ended. */
+    /** Returns the frame size in bytes. Valid until the call completes. */
     final int size() {
         return frame.readableBytes();
     }
 
-    /** Runs something when it ends. */
-    final void whenOver(Runnable then) {
-        onEnd = then;
+    final void whenDone(Runnable callback) {
+        onDone = callback;
     }
 
-    /** Whether it has ended. */
-    final boolean isOver() {
-        return over;
+    final boolean isDone() {
+        return done;
     }
 
-    /** Whether its bytes may have left. */
+    /** Returns whether the request may have reached the node. */
     final boolean isSent() {
-        return sent > 0;
+        return sendCount > 0;
     }
 
-    /** Whether it may be sent once more. */
+    /** Returns whether the call may be sent on a new channel. */
     final boolean mayRepeat() {
-        return sent == 0 || (sent == 1 && repeatable);
+        return sendCount == 0 || (sendCount == 1 && repeatable);
     }
 
-    /** Its bytes, until it ends. They stay its own. */
+    /** Returns the frame without transferring ownership. Valid until the call completes. */
     final ByteBuf frame() {
         return frame;
     }
 
-    /** The reply, which was read at this moment, in nanoseconds. */
-    final void answer(ByteBuf reply, long nanoTime) {
-        end();
+    /** Completes the call with a reply that was read at {@code nanoTime}. */
+    final void complete(ByteBuf reply, long nanoTime) {
+        markDone();
         frame.release();
         if (meter != null && kind != null) {
 
-            meter.answered(kind, isError(reply), reply.readableBytes());
-            if (blocksNanos() == 0) {
-                meter.took(nanoTime - begun);
+            meter.recordReply(kind, isError(reply), reply.readableBytes());
+            if (maxBlockNanos() == 0) {
+                meter.recordLatency(nanoTime - startNanos);
             }
         }
-        answered(reply);
+        onReply(reply);
     }
 
     final void fail(Failure failure) {
-        end();
+        markDone();
         if (meter != null && kind != null) {
-            meter.failed(kind, failure.kind());
+            meter.recordFailure(kind, failure.kind());
         }
         try {
-            failed(failure);
+            onFailure(failure);
         } finally {
             frame.release();
         }
     }
 
-    private void end() {
-        if (over) {
-            throw new IllegalStateException("a call ends once");
+    private void markDone() {
+        if (done) {
+            throw new IllegalStateException("the call has already completed");
         }
-        over = true;
-        if (onEnd != null) {
-            onEnd.run();
+        done = true;
+        if (onDone != null) {
+            onDone.run();
         }
     }
 }

@@ -7,59 +7,59 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one connection: each is sent in its order and answered, or fails with the right error. The queue outlives
- * the channels that carry it. Used in one event loop.
+ * The calls of one connection. Each call is sent in order, and either receives its reply or fails with an error that
+ * states whether it may have been executed. The queue survives reconnects. Confined to one event loop.
  */
 final class CallQueue implements PendingCalls.Listener {
-    /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
-    private static final int STUCK = 3;
+    /** A node that keeps sending data is still disconnected once a reply is this many timeouts overdue. */
+    private static final int STUCK_TIMEOUT_MULTIPLIER = 3;
 
-    /** Senders should pause when this many bytes wait to be sent. */
-    private static final long MAX_WAITING_BYTES = 1 << 20;
+    /** Queued bytes above which callers apply backpressure. */
+    private static final long HIGH_WATER_MARK_BYTES = 1 << 20;
 
     private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
     private boolean closed;
     private boolean down;
 
-    /** Whether calls wait for the end of a failover. */
+    /** Whether calls are waiting for a failover to finish. */
     private boolean held;
 
-    /** Whether the server may keep something for this connection, such as a watch. */
+    /** Whether the server may hold state for this connection, such as a WATCH. */
     private boolean stateful;
 
     private final Dialer dialer;
-    private final long patience;
+    private final long replyTimeoutNanos;
     private final NodeErrors errors;
     private final ConnectionName name;
     private final StaleWriteGuard guard;
     private final NodeMeter meter;
 
-    /** Counts the large calls without a reply. */
-    private final Memory.Account account;
+    /** Accounts for the memory of large unanswered calls. */
+    private final MemoryBudget.Account account;
 
     private final Runnable onExpiry;
     private long heldBytes;
     private @Nullable NodeLink link;
-    /** Whether the link has passed its handshake, and whether it may carry writes then. */
+    /** Whether the channel has completed its handshake. */
     private boolean serving;
 
-    private boolean writing;
-    private Cause cause = Cause.of("not connected yet");
-    /** The version that the name gets behind the calls that wait. */
-    private long nextName;
+    private boolean carriesWrites;
+    private DisconnectReason cause = DisconnectReason.of("not connected yet");
+    /** The topology version to put in the client name after the waiting calls have been sent. */
+    private long pendingNameVersion;
 
-    /** {@code onExpiry} runs after a waiting call has timed out. */
+    /** Creates a queue. {@code onExpiry} runs after a waiting call has timed out. */
     CallQueue(
             NodeErrors errors,
             Dialer dialer,
             ConnectionName name,
             StaleWriteGuard guard,
-            Memory.Account account,
+            MemoryBudget.Account account,
             Runnable onExpiry) {
         this.errors = errors;
         this.dialer = dialer;
-        this.patience = dialer.options().replyTimeout().toNanos();
+        this.replyTimeoutNanos = dialer.options().replyTimeout().toNanos();
         this.name = name;
         this.guard = guard;
         this.account = account;
@@ -68,8 +68,8 @@ final class CallQueue implements PendingCalls.Listener {
         this.calls = new PendingCalls(dialer.loop(), this);
     }
 
-    /** Why the last channel ended. */
-    Cause cause() {
+    /** Returns why the last channel was closed. */
+    DisconnectReason cause() {
         return cause;
     }
 
@@ -77,7 +77,7 @@ final class CallQueue implements PendingCalls.Listener {
         return calls;
     }
 
-    /** Refuses all further calls. */
+    /** Rejects all further calls. */
     void close() {
         closed = true;
     }
@@ -86,7 +86,7 @@ final class CallQueue implements PendingCalls.Listener {
         return closed;
     }
 
-    /** Sets whether new calls fail at once, because the node is unreachable. */
+    /** Sets whether new calls fail immediately because the node is unreachable. */
     void markDown(boolean down) {
         this.down = down;
     }
@@ -109,7 +109,7 @@ final class CallQueue implements PendingCalls.Listener {
 
     boolean isWritable() {
         if (!serving || held || guard.isWaiting()) {
-            return calls.waitingBytes() < MAX_WAITING_BYTES;
+            return calls.waitingBytes() < HIGH_WATER_MARK_BYTES;
         }
         return link == null || link.isWritable();
     }
@@ -123,189 +123,196 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     /** Runs and removes the callbacks. They may register new ones. */
-    static void runAll(List<Runnable> waiting) {
-        if (!waiting.isEmpty()) {
-            List<Runnable> ready = new ArrayList<>(waiting);
-            waiting.clear();
+    static void runAll(List<Runnable> callbacks) {
+        if (!callbacks.isEmpty()) {
+            List<Runnable> ready = new ArrayList<>(callbacks);
+            callbacks.clear();
             ready.forEach(Runnable::run);
         }
     }
 
-    /** Sends a call, fails it, or lets it wait. Returns whether it waits. */
+    /** Sends, fails or queues a call. Returns true if it was queued. */
     boolean add(Call call) {
-        long now = dialer.flush().nanoTime();
-        call.begin(meter, now, name.present());
-        call.deadline = now + patience;
+        long nowNanos = dialer.flush().nanoTime();
+        call.begin(meter, nowNanos, name.currentVersion());
+        call.deadlineNanos = nowNanos + replyTimeoutNanos;
         if (closed || down) {
             call.fail(errors.notSent(cause));
-        } else if (!findRoom(call)) {
-            call.fail(errors.noRoom(call.size()));
+        } else if (!reserveMemory(call)) {
+            call.fail(errors.outOfMemory(call.size()));
         } else if (serving && link != null && !held && !guard.mustWait()) {
             send(link, call);
             stateful = true;
         } else if (calls.waiting() >= dialer.options().waiting()) {
             call.fail(errors.overloaded(calls.waiting()));
         } else {
-            call.nameBefore = nextName;
-            calls.wait(call);
+            call.requiredNameVersion = pendingNameVersion;
+            calls.addWaiting(call);
             return true;
         }
         return false;
     }
 
-    /** Counts the bytes of a large call until it ends. Returns false if there is no room. */
-    private boolean findRoom(Call call) {
+    /** Reserves memory for a large call until it completes. Returns false if there is not enough. */
+    private boolean reserveMemory(Call call) {
         int size = call.size();
-        if (size < Memory.STEP) {
+        if (size < MemoryBudget.GRANULARITY_BYTES) {
             return true;
         }
-        if (!account.tryHold(heldBytes + size)) {
+        if (!account.trySetUsage(heldBytes + size)) {
             return false;
         }
         heldBytes += size;
-        call.whenOver(() -> {
+        call.whenDone(() -> {
             heldBytes -= size;
-            account.hold(heldBytes);
+            account.setUsage(heldBytes);
         });
         return true;
     }
 
-    private void send(NodeLink over, Call call) {
-        calls.sent(call);
-        over.send(call);
+    private void send(NodeLink channel, Call call) {
+        calls.addSent(call);
+        channel.send(call);
     }
 
-    /** Sends a call of the router before the calls that wait. */
-    void sendAhead(NodeLink over, Call call) {
-        if (over.isOver()) {
+    /** Sends an internal call ahead of the waiting calls. */
+    void sendAhead(NodeLink channel, Call call) {
+        if (channel.isClosed()) {
             call.fail(errors.notSent(cause));
             return;
         }
-        long time = serving ? patience : dialer.options().connectTimeout().toNanos();
-        call.deadline = dialer.loop().ticker().nanoTime() + time;
-        send(over, call);
-        calls.watchAnew();
+        long timeoutNanos =
+                serving ? replyTimeoutNanos : dialer.options().connectTimeout().toNanos();
+        call.deadlineNanos = dialer.loop().ticker().nanoTime() + timeoutNanos;
+        send(channel, call);
+        calls.rescheduleTimer();
     }
 
-    /** A new channel begins its handshake. */
+    /** Attaches a new channel that is starting its handshake. */
     void attach(NodeLink opened) {
         link = opened;
     }
 
-    /** From now on calls are sent as they come. */
+    /** Starts sending new calls immediately. */
     void beginServing(boolean mayWrite) {
         serving = true;
-        writing = mayWrite;
-        cause = cause.kind() == Cause.Kind.BUSY ? Cause.of("it was busy") : cause;
+        carriesWrites = mayWrite;
+        cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("it was busy") : cause;
     }
 
-    void sendWaiting(NodeLink over) {
-        while (calls.waiting() > 0 && !held && !over.isOver()) {
-            Call call = Objects.requireNonNull(calls.nextWaiting());
+    void sendWaiting(NodeLink channel) {
+        while (calls.waiting() > 0 && !held && !channel.isClosed()) {
+            Call call = Objects.requireNonNull(calls.pollWaiting());
             if (call.isAbandoned()) {
                 call.fail(errors.notSent(cause));
                 continue;
             }
-            if (name.isBelow(call.nameBefore)) {
-                sendAhead(over, name.change(call.nameBefore));
+            if (name.isBelow(call.requiredNameVersion)) {
+                sendAhead(channel, name.renameCall(call.requiredNameVersion));
             }
-            send(over, call);
+            send(channel, call);
             stateful = true;
         }
-        calls.watch();
+        calls.scheduleTimer();
     }
 
-    /** The name is to get the present version, behind all calls so far. */
-    void renameNext() {
-        nextName = name.present();
+    /** Schedules a client name update to the current version, to be sent after all calls queued so far. */
+    void scheduleRename() {
+        pendingNameVersion = name.currentVersion();
     }
 
     void renameIfDue() {
-        if (!closed && serving && link != null && calls.waiting() == 0 && name.isBelow(nextName)) {
-            sendAhead(link, name.change(nextName));
+        if (!closed && serving && link != null && calls.waiting() == 0 && name.isBelow(pendingNameVersion)) {
+            sendAhead(link, name.renameCall(pendingNameVersion));
         }
     }
 
-    /** The highest version that a name may have before the calls that wait. */
-    long oldestRoute(Versions versions) {
-        long present = name.present();
-        long oldest = present;
+    /**
+     * Returns the oldest routing version among the waiting calls. The client name must not exceed it until they are
+     * sent.
+     */
+    long oldestRoutingVersion(RoutingVersions versions) {
+        long current = name.currentVersion();
+        long oldest = current;
         for (Call call : calls.allWaiting()) {
-            if (call.routedUnder < present && versions.stillGoesTo(errors.node(), call.frame())) {
-                call.routedUnder = present;
+            if (call.routingVersion < current && versions.stillRoutesTo(errors.node(), call.frame())) {
+                call.routingVersion = current;
             }
-            oldest = Math.min(oldest, call.routedUnder);
+            oldest = Math.min(oldest, call.routingVersion);
         }
         return oldest;
     }
 
-    /** Gives a reply to the oldest call. */
-    void received(NodeLink from, ByteBuf reply) {
-        Call call = calls.nextSent();
+    /** Completes the oldest call with a reply. */
+    void onReply(NodeLink from, ByteBuf reply) {
+        Call call = calls.pollSent();
         if (call == null) {
             reply.release();
-            from.lose(Cause.of("it sent a reply that nobody asked for"));
-        } else if (call.isOver()) {
+            from.fail(DisconnectReason.of("it sent an unexpected reply"));
+        } else if (call.isDone()) {
             reply.release();
-            if (!calls.hasLate()) {
-                guard.caughtUp();
+            if (!calls.hasTimedOut()) {
+                guard.clearInDoubt();
             }
         } else {
-            if (call.blocksNanos() > 0) {
-                calls.watchAnew(); // its timer would come too late for the next call
+            if (call.maxBlockNanos() > 0) {
+                calls.rescheduleTimer(); // the blocking call's timer would fire too late for the next call
             }
-            call.answer(reply, from.readAt());
+            call.complete(reply, from.lastReadNanos());
         }
     }
 
-    /** The channel is gone. {@link #settle} must follow. */
-    void detach(Cause why) {
-        if (writing && calls.awaitsWrite()) {
-            guard.doubt();
+    /** Detaches a closed channel. The caller must then call {@link #retryOrFailCalls}. */
+    void detach(DisconnectReason reason) {
+        if (carriesWrites && calls.hasWriteInFlight()) {
+            guard.markInDoubt();
         }
-        guard.channelEnded();
+        guard.onChannelClosed();
         link = null;
         serving = false;
-        writing = false;
-        cause = why;
+        carriesWrites = false;
+        cause = reason;
     }
 
-    /** Decides about all calls after the channel broke. With a second chance, reads and unsent calls wait for the next one. */
-    void settle(boolean secondChance) {
-        Failure unanswered = errors.unknown("was lost (" + cause.text() + ") before it replied");
-        if (secondChance) {
-            calls.keep(call -> call.fail(unanswered));
+    /**
+     * Fails the calls of a closed channel. If {@code retry} is set, reads and unsent calls wait for the next channel
+     * instead.
+     */
+    void retryOrFailCalls(boolean retry) {
+        Failure unanswered = errors.outcomeUnknown("was lost (" + cause.text() + ") before it replied");
+        if (retry) {
+            calls.requeueRetryable(call -> call.fail(unanswered));
         } else {
-            calls.drop(call -> call.fail(unanswered), call -> call.fail(errors.notSent(cause)));
+            calls.failAll(call -> call.fail(unanswered), call -> call.fail(errors.notSent(cause)));
         }
     }
 
     @Override
-    public void notSentInTime(Call call) {
-        call.fail(call.isSent() ? errors.unknown(Cause.SILENT.text()) : errors.unreached());
+    public void onQueueTimeout(Call call) {
+        call.fail(call.isSent() ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text()) : errors.connectTimeout());
         onExpiry.run();
     }
 
     @Override
-    public void notAnsweredInTime(Call call) {
-        if (writing && !call.isRead()) {
-            guard.doubt();
+    public void onReplyTimeout(Call call) {
+        if (carriesWrites && !call.isRead()) {
+            guard.markInDoubt();
         }
-        call.fail(errors.unknown(Cause.SILENT.text()));
+        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text()));
     }
 
     @Override
-    public long late(long now, long since, int count) {
-        NodeLink present = link;
-        if (present == null) {
-            return now + patience;
+    public long onRepliesOverdue(long nowNanos, long oldestDeadlineNanos, int count) {
+        NodeLink current = link;
+        if (current == null) {
+            return nowNanos + replyTimeoutNanos;
         }
-        boolean silent = now - present.readAt() >= patience;
-        boolean stuck =
-                now - since >= STUCK * patience || count > dialer.options().waiting();
-        if (silent || stuck || !serving) {
-            present.lose(Cause.SILENT);
+        boolean unresponsive = nowNanos - current.lastReadNanos() >= replyTimeoutNanos;
+        boolean stuck = nowNanos - oldestDeadlineNanos >= STUCK_TIMEOUT_MULTIPLIER * replyTimeoutNanos
+                || count > dialer.options().waiting();
+        if (unresponsive || stuck || !serving) {
+            current.fail(DisconnectReason.TIMEOUT);
         }
-        return Math.max(present.readAt() + patience, now + 1);
+        return Math.max(current.lastReadNanos() + replyTimeoutNanos, nowNanos + 1);
     }
 }

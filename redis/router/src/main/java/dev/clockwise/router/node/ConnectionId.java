@@ -1,11 +1,11 @@
 package dev.clockwise.router.node;
 
 /**
- * How a node knows one connection of the router. Another connection needs this to end it.
+ * Identifies a router connection on a server, for use with CLIENT KILL or CLIENT UNBLOCK.
  *
- * @param id the node's number for it; a node gives the same numbers again after a restart
- * @param address where the node sees it come from, so that a stranger with the same number is left alone
- * @param runId that of the server, or {@link Handshake#UNKNOWN_RUN}
+ * @param id the server's client id; ids are reused after a restart
+ * @param address the client address as the server sees it, which protects an unrelated connection with the same id
+ * @param runId the server's run id, or {@link Handshake#UNKNOWN_RUN_ID}
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types

@@ -7,67 +7,70 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * What a connection is called at its node. A version in the name is a promise to movers: each command behind it goes where
- * that version wants it. So a new name never overtakes a call. Used in one event loop.
+ * The client name (CLIENT SETNAME) of a node connection. The name contains a topology version, which guarantees to the
+ * mover that every later command on the connection is routed correctly for that version. A rename must therefore never
+ * overtake a queued call. Confined to one event loop.
  */
 final class ConnectionName {
     private static final long NONE = -1;
 
     private final String prefix;
-    private final LongSupplier present;
+    private final LongSupplier currentVersion;
     private final Runnable retryLater;
-    Role role = Role.ROUTER;
-    private long reported = NONE;
-    /** The version under which a cut handshake was last tried again. */
-    private long retried = NONE;
+    ConnectionRole role = ConnectionRole.ROUTER;
+    private long sentVersion = NONE;
+    /** The version at which an interrupted handshake was last retried. */
+    private long lastRetryVersion = NONE;
 
-    /** {@code retryLater} runs if the node is too busy to take a new name. */
-    ConnectionName(String prefix, LongSupplier present, Runnable retryLater) {
+    /** Creates a name. {@code retryLater} runs if the node answers a rename with BUSY. */
+    ConnectionName(String prefix, LongSupplier currentVersion, Runnable retryLater) {
         this.prefix = prefix;
-        this.present = present;
+        this.currentVersion = currentVersion;
         this.retryLater = retryLater;
     }
 
-    /** The version under which calls are routed now. */
-    long present() {
-        return present.getAsLong();
+    /** Returns the version with which calls are currently routed. */
+    long currentVersion() {
+        return currentVersion.getAsLong();
     }
 
-    /** The name with this version. The caller sends it. */
-    String report(long version) {
-        if (role == Role.ONLOOKER) {
+    /** Returns the name for a version and records it as sent. The caller must send it. */
+    String nameFor(long version) {
+        if (role == ConnectionRole.OBSERVER) {
             return prefix;
         }
-        reported = version;
+        sentVersion = version;
         return new ClientName(prefix, version).toString();
     }
 
-    /** The version that was sent last. */
-    long reported() {
-        return reported;
+    long sentVersion() {
+        return sentVersion;
     }
 
-    /** Whether the name has a version, and that is lower. */
+    /** Returns whether the name carries a version lower than the given one. */
     boolean isBelow(long version) {
-        return reported != NONE && reported < version;
+        return sentVersion != NONE && sentVersion < version;
     }
 
-    /** Whether a mover may have killed the handshake for its name. Returns true once for each version of the router. */
-    boolean mayBeSealedOut() {
-        long before = retried;
-        retried = present();
-        return reported != NONE && before < retried;
+    /**
+     * Returns whether a mover may have killed the handshake because of an outdated name. Returns true at most once per
+     * version.
+     */
+    boolean mayHaveBeenFenced() {
+        long previous = lastRetryVersion;
+        lastRetryVersion = currentVersion();
+        return sentVersion != NONE && previous < lastRetryVersion;
     }
 
-    /** The call that reports a new version. */
-    Call change(long version) {
-        long before = reported;
-        Consumer<ByteBuf> done = reply -> {
+    /** Returns the CLIENT SETNAME call for a new version. */
+    Call renameCall(long version) {
+        long previous = sentVersion;
+        Consumer<ByteBuf> onReply = reply -> {
             if (reply.toString(StandardCharsets.UTF_8).startsWith("-BUSY ")) {
-                reported = Math.min(reported, before);
+                sentVersion = Math.min(sentVersion, previous);
                 retryLater.run();
             }
         };
-        return new OwnCall(OwnCall.encode("CLIENT", "SETNAME", report(version)), done, failure -> {});
+        return new InternalCall(InternalCall.encode("CLIENT", "SETNAME", nameFor(version)), onReply, failure -> {});
     }
 }

@@ -1,18 +1,18 @@
 package dev.clockwise.router.node;
 
 /**
- * How a connection to a node stands at a moment.
+ * A snapshot of one connection to a node.
  *
- * @param node the node's id
- * @param version the version of the protocol that it speaks
- * @param state where it is on its way: {@code idle}, {@code connecting}, {@code ready}, {@code down} or {@code closed}
- * @param cause why it was lost the last time, on one line
- * @param waiting so many calls wait until it is ready
- * @param unanswered so many calls were sent and have no reply
+ * @param node the node id
+ * @param version the RESP version
+ * @param state {@code idle}, {@code connecting}, {@code ready}, {@code down} or {@code closed}
+ * @param cause a one-line reason for the last disconnect
+ * @param waiting the number of requests waiting to be sent
+ * @param unanswered the number of requests that were sent and have no reply yet
  */
 public record ConnectionStatus(String node, int version, String state, String cause, int waiting, int unanswered) {
 
-    /** Whether calls are sent as they come. */
+    /** Returns whether the connection is established and accepts requests. */
     public boolean isReady() {
         return state.equals("ready");
     }

@@ -15,29 +15,28 @@ import org.jspecify.annotations.Nullable;
  * channel passes the {@link Handshake}, then the {@link StaleWriteGuard}, and then carries the {@link CallQueue}. Used in
  * one event loop.
  */
-final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
+final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListener {
 
-    /** Where the connection is on its way. */
     enum State {
-        /** Not connected, and free to connect. */
+        /** Not connected; may connect at any time. */
         IDLE,
         /** Connecting, or in the handshake. */
         CONNECTING,
-        /** Calls are sent as they come. */
+        /** Connected and sending calls. */
         READY,
-        /** The node could not be reached; the next connect is not due yet. */
+        /** Unreachable, and waiting for the reconnect delay. */
         DOWN,
-        /** Closed for good. */
+        /** Permanently closed. */
         CLOSED
     }
 
     private final Node node;
     private final RedisProtocol protocol;
     private final Dialer dialer;
-    private final Versions versions;
+    private final RoutingVersions versions;
     private final NodeObserver observer;
 
-    /** Ends a channel at the node that broke with calls unanswered. Only an exclusive connection has it. */
+    /** Kills the server side of a channel that broke with unanswered calls. Null for shared connections. */
     private final @Nullable Consumer<ConnectionId> killer;
 
     private final CallQueue queue;
@@ -49,9 +48,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
 
     private final @Nullable PrimaryTracker tracker;
     private State state = State.IDLE;
-    private @Nullable NodeLink dialed;
+    private @Nullable NodeLink latestLink;
 
-    private @Nullable PushListener pushes;
+    private @Nullable PushListener pushListener;
     private @Nullable NodeLink link;
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
@@ -63,7 +62,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
             RedisProtocol protocol,
             Dialer dialer,
             ConnectionName name,
-            Versions versions,
+            RoutingVersions versions,
             NodeObserver observer,
             @Nullable Consumer<ConnectionId> killer) {
         this.node = node;
@@ -76,8 +75,8 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
         this.name = name;
         this.guard = new StaleWriteGuard(node, dialer, protocol, killer != null);
         // A shared connection is never evicted.
-        Memory.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
-        this.queue = new CallQueue(errors, dialer, name, guard, account, this::endIfDone);
+        MemoryBudget.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
+        this.queue = new CallQueue(errors, dialer, name, guard, account, this::closeIfDrained);
         this.calls = queue.calls();
         this.tracker = dialer.tracker(errors.address());
     }
@@ -97,7 +96,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
     }
 
     void listen(PushListener listener) {
-        pushes = listener;
+        pushListener = listener;
     }
 
     void countAsClient() {
@@ -143,13 +142,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
         }
         state = State.CONNECTING;
         if (tracker != null) {
-            queue.hold(tracker.join(this, dialer.loop()));
+            queue.hold(tracker.register(this, dialer.loop()));
         }
-        dialed = dialer.dial(errors.address(), protocol, this, forClient);
+        latestLink = dialer.dial(errors.address(), protocol, this, forClient);
     }
 
     @Override
-    public void hold(boolean held) {
+    public void setPaused(boolean held) {
         queue.hold(held);
         if (!held && state == State.READY && link != null) {
             serveWhenSafe(link);
@@ -157,82 +156,85 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
     }
 
     @Override
-    public void switched() {
-        Cause why = Cause.of("the Sentinels have chosen another primary");
-        NodeLink old = dialed;
+    public void onPrimaryChanged() {
+        DisconnectReason reason = DisconnectReason.of("the Sentinels have chosen another primary");
+        NodeLink old = latestLink;
         if (old == null || state == State.CLOSED) {
             return;
         }
         failures = 0;
         if (isExclusive() && queue.isStateful()) {
-            old.lose(why);
+            old.fail(reason);
         } else {
-            beginAgain(old, why);
-            calls.watchAnew();
-            endIfDone();
+            replaceChannel(old, reason);
+            calls.rescheduleTimer();
+            closeIfDrained();
         }
     }
 
     @Override
-    public void connected(NodeLink opened) {
+    public void onConnected(NodeLink opened) {
         if (state != State.CONNECTING) {
             opened.close();
             return;
         }
         link = opened;
         queue.attach(opened);
-        Handshake begun = new Handshake(errors.address(), name, call -> queue.sendAhead(opened, call));
-        handshake = begun;
-        CompletableFuture<?> unused = begun.run(protocol, queue.oldestRoute(versions), dialer.lastStep())
-                .thenAccept(result -> afterHandshake(opened, begun, result))
-                .exceptionally(opened::failed);
+        Handshake started = new Handshake(errors.address(), name, call -> queue.sendAhead(opened, call));
+        handshake = started;
+        CompletableFuture<?> unused = started.run(protocol, queue.oldestRoutingVersion(versions), dialer.lastStep())
+                .thenAccept(result -> afterHandshake(opened, started, result))
+                .exceptionally(opened::failWithException);
     }
 
     @Override
-    public void received(NodeLink from, ByteBuf reply) {
+    public void onReply(NodeLink from, ByteBuf reply) {
         boolean readOnly = RedisProtocol.isReadOnly(reply);
-        queue.received(from, reply);
-        endIfDone();
+        queue.onReply(from, reply);
+        closeIfDrained();
         if (readOnly) {
-            observer.readOnly(node);
+            observer.onReadOnly(node);
         }
     }
 
     @Override
-    public void pushed(NodeLink from, ByteBuf message) {
-        if (pushes == null) {
+    public void onPush(NodeLink from, ByteBuf message) {
+        if (pushListener == null) {
             message.release();
-        } else if (pushes.pushed(message)) {
-            received(from, message);
+        } else if (pushListener.onPush(message)) {
+            onReply(from, message);
         }
     }
 
     @Override
-    public void writable() {
+    public void onWritable() {
         queue.resumeSenders();
     }
 
-    private void afterHandshake(NodeLink opened, Handshake done, Handshake.Result result) {
-        if (opened.isOver()) {
+    private void afterHandshake(NodeLink opened, Handshake completed, Handshake.Result result) {
+        if (opened.isClosed()) {
             return;
         }
         if (result instanceof Handshake.Refused refused) {
-            opened.lose(refused.cause());
+            opened.fail(refused.cause());
         } else if (result instanceof Handshake.Outdated outdated) {
-            failRoutedBefore(outdated.least());
-            if (!opened.isOver()) {
-                beginAgain(opened, queue.cause()); // a mover may be about to kill this channel for its old name
+            failRoutedBefore(outdated.minVersion());
+            if (!opened.isClosed()) {
+                replaceChannel(opened, queue.cause()); // a mover may be about to kill this channel for its old name
             }
         } else {
-            guard.accepted(done);
+            guard.onHandshakeAccepted(completed);
             serveWhenSafe(opened);
         }
     }
 
-    /** The waiting calls of an exclusive connection belong together, so all fail if one does. */
+    /**
+     * Fails the waiting calls that were routed with an older version. On an exclusive connection, calls depend on each
+     * other, so all fail.
+     */
     private void failRoutedBefore(long version) {
-        if (queue.oldestRoute(versions) < version) {
-            List<Call> stale = calls.takeWaiting(call -> isExclusive() || call.routedUnder < version);
+        if (queue.oldestRoutingVersion(versions) < version) {
+            List<Call> stale = calls.takeWaiting(call -> isExclusive() || call.routingVersion < version);
             if (isExclusive()) {
                 abort();
             }
@@ -240,37 +242,37 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
         }
     }
 
-    /** Replaces a channel without a report to the observer. Only writes that have left over it fail. */
-    private void beginAgain(NodeLink old, Cause why) {
+    /** Replaces a channel without notifying the observer. Only writes that were already sent fail. */
+    private void replaceChannel(NodeLink old, DisconnectReason reason) {
         old.close();
-        detach(why);
-        queue.settle(true);
+        detach(reason);
+        queue.retryOrFailCalls(true);
         open();
     }
 
-    private void detach(Cause why) {
-        queue.detach(why);
+    private void detach(DisconnectReason reason) {
+        queue.detach(reason);
         link = null;
         if (handshake != null) {
-            handshake.refuse(why.text());
+            handshake.refuse(reason.text());
             handshake = null;
         }
     }
 
-    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
+    /** Sends the waiting calls once no delayed write from another connection can overwrite them. */
     private void serveWhenSafe(NodeLink opened) {
         if (!guard.mustWait()) {
             serve(opened);
             return;
         }
-        guard.killOthers(opened, call -> queue.sendAhead(opened, call), problem -> {
-            if (problem == null || !guard.mustWait()) {
+        guard.killOthers(opened, call -> queue.sendAhead(opened, call), error -> {
+            if (error == null || !guard.mustWait()) {
                 serveWhenSafe(opened);
             } else if (isExclusive() || calls.unanswered() == 0) {
-                opened.lose(problem);
+                opened.fail(error);
             } else {
-                // The channel stays for the replies that are still to come.
-                calls.takeWaiting(call -> true).forEach(call -> call.fail(errors.notSent(problem)));
+                // Keep the channel open for the outstanding replies.
+                calls.takeWaiting(call -> true).forEach(call -> call.fail(errors.notSent(error)));
                 queue.renameIfDue();
                 queue.resumeSenders();
             }
@@ -282,43 +284,43 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
             state = State.READY;
             queue.markDown(false);
             failures = 0;
-            queue.beginServing(name.role != Role.ONLOOKER && protocol != RedisProtocol.CONTROL);
+            queue.beginServing(name.role != ConnectionRole.OBSERVER && protocol != RedisProtocol.CONTROL);
             if (!isExclusive()) {
-                queue.renameNext();
+                queue.scheduleRename();
             }
-            observer.connected(node);
+            observer.onConnected(node);
         }
         queue.sendWaiting(opened);
         queue.renameIfDue();
         queue.resumeSenders();
         CallQueue.runAll(onSettled);
-        endIfDone();
+        closeIfDrained();
     }
 
     @Override
-    public void lost(NodeLink gone, Cause why) {
+    public void onLost(NodeLink closedLink, DisconnectReason reason) {
         if (state == State.CONNECTING
-                && why.kind() == Cause.Kind.CUT
-                && name.role == Role.ROUTER
-                && name.mayBeSealedOut()) {
-            beginAgain(gone, queue.cause());
+                && reason.kind() == DisconnectReason.Kind.CLOSED_BY_PEER
+                && name.role == ConnectionRole.ROUTER
+                && name.mayHaveBeenFenced()) {
+            replaceChannel(closedLink, queue.cause());
             return;
         }
         if (isExclusive()) {
             queue.close();
         }
-        boolean served = state == State.READY;
-        ConnectionId unsure = served && calls.unanswered() > 0 && handshake != null ? handshake.id() : null;
-        detach(why);
-        state = queue.isClosed() ? State.CLOSED : served ? State.IDLE : State.DOWN;
+        boolean wasReady = state == State.READY;
+        ConnectionId inDoubt = wasReady && calls.unanswered() > 0 && handshake != null ? handshake.id() : null;
+        detach(reason);
+        state = queue.isClosed() ? State.CLOSED : wasReady ? State.IDLE : State.DOWN;
         queue.markDown(state == State.DOWN);
-        if (unsure != null && killer != null) {
-            killer.accept(unsure);
+        if (inDoubt != null && killer != null) {
+            killer.accept(inDoubt);
         }
         if (!queue.isClosed()) {
-            recordFailure(why, served);
+            recordFailure(reason, wasReady);
         }
-        queue.settle(served && !queue.isClosed());
+        queue.retryOrFailCalls(wasReady && !queue.isClosed());
         queue.resumeSenders();
         CallQueue.runAll(onSettled);
         switch (state) {
@@ -328,39 +330,39 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
                         dialer.loop().schedule(this::reopenIfDown, dialer.backoffNanos(failures), TimeUnit.NANOSECONDS);
             default -> {}
         }
-        calls.watchAnew();
+        calls.rescheduleTimer();
         leaveTrackerIfClosed();
-        if (state == State.CLOSED && pushes != null) {
-            pushes.over(why.text());
+        if (state == State.CLOSED && pushListener != null) {
+            pushListener.onClosed(reason.text());
         }
     }
 
     /** Counts a failure for the reconnect delay, and reports it to the observer. */
-    private void recordFailure(Cause why, boolean served) {
-        boolean busy = why.kind() == Cause.Kind.BUSY;
-        // Each attempt asks the Sentinels, so a missed switch is found soon.
+    private void recordFailure(DisconnectReason reason, boolean wasReady) {
+        boolean busy = reason.kind() == DisconnectReason.Kind.BUSY;
+        // With Sentinel, keep the delay short: each attempt queries the Sentinels and so detects a missed failover.
         failures = busy || tracker != null ? 1 : failures + 1;
         if (busy) {
-            observer.busy(node);
-        } else if (served) {
-            observer.broke(node, why.text());
-            if (why.kind() == Cause.Kind.SILENT) {
-                observer.silent(node);
+            observer.onBusy(node);
+        } else if (wasReady) {
+            observer.onConnectionLost(node, reason.text());
+            if (reason.kind() == DisconnectReason.Kind.TIMEOUT) {
+                observer.onTimeout(node);
             }
         } else {
-            observer.refused(node, why.text());
+            observer.onConnectFailed(node, reason.text());
         }
     }
 
     private void leaveTrackerIfClosed() {
         if (tracker != null && state == State.CLOSED) {
-            tracker.leave(this);
+            tracker.unregister(this);
         }
     }
 
-    private void endIfDone() {
+    private void closeIfDrained() {
         if (queue.isClosed() && state != State.CLOSED && calls.size() == 0) {
-            end();
+            closeNow();
         }
     }
 
@@ -370,9 +372,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
         }
     }
 
-    void drop(String why) {
+    void drop(String reason) {
         if (link != null) {
-            link.lose(Cause.of(why));
+            link.fail(DisconnectReason.of(reason));
         }
     }
 
@@ -382,25 +384,25 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.Follower {
         }
         queue.close();
         if (calls.size() == 0 || (!isExclusive() && state != State.READY)) {
-            end();
+            closeNow();
         }
     }
 
     void abort() {
         queue.close();
-        end();
+        closeNow();
     }
 
-    private void end() {
+    private void closeNow() {
         if (link != null) {
-            link.lose(Cause.of("the router ended the connection"));
+            link.fail(DisconnectReason.of("the router closed the connection"));
         } else {
             state = State.CLOSED;
             leaveTrackerIfClosed();
-            queue.settle(false);
+            queue.retryOrFailCalls(false);
             queue.resumeSenders();
             CallQueue.runAll(onSettled);
-            calls.watchAnew();
+            calls.rescheduleTimer();
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens channels to nodes within one event loop. Used in that loop.
+ * Opens channels to nodes. Confined to one event loop.
  *
  * @hidden internal
  */
@@ -23,35 +23,36 @@ import org.jspecify.annotations.Nullable;
 public final class Dialer {
 
     private final EventLoop loop;
-    private final LoopFlush flush;
+    private final WriteBatcher flush;
     private final Environment environment;
     private final NodeOptions options;
     private final NodeMeters meters = new NodeMeters();
 
-    private final Killer killer = new Killer(this);
-    private final Map<String, DoubtfulConnections> doubtful;
+    private final ConnectionKiller killer = new ConnectionKiller(this);
+    private final Map<String, InDoubtConnections> inDoubt;
     private final Handshake.Step lastStep;
     private final Function<SentinelAddress, PrimaryTracker> trackers;
 
     /**
-     * A dialer for one of the environment's loops.
+     * Creates the dialer of one event loop.
      *
-     * @param doubtful a concurrent map that all dialers of a router share. Its key is a server's run id, or else its address
-     * @param lastStep ends each handshake
-     * @param trackers finds the primaries of addresses that name Sentinels
+     * @param inDoubt a concurrent map shared by all dialers of a router, keyed by the server's run id or, if that is
+     *     unknown, its address
+     * @param lastStep the final step of each handshake
+     * @param trackers resolves Sentinel addresses to primaries
      */
     public Dialer(
             Environment environment,
             EventLoop loop,
             NodeOptions options,
-            Map<String, DoubtfulConnections> doubtful,
+            Map<String, InDoubtConnections> inDoubt,
             Handshake.Step lastStep,
             Function<SentinelAddress, PrimaryTracker> trackers) {
         this.environment = environment;
         this.loop = loop;
-        this.flush = new LoopFlush(loop);
+        this.flush = new WriteBatcher(loop);
         this.options = options;
-        this.doubtful = doubtful;
+        this.inDoubt = inDoubt;
         this.lastStep = lastStep;
         this.trackers = trackers;
     }
@@ -62,17 +63,17 @@ public final class Dialer {
         return address.group() == null ? null : trackers.apply(address.group());
     }
 
-    /** How long to wait before the next connect, after so many failures in a row. */
+    /** Returns the reconnect delay after the given number of consecutive failures. */
     long backoffNanos(int failures) {
         return options.backoffNanos(failures, environment.random());
     }
 
-    DoubtfulConnections doubtful(NodeAddress address, String runId) {
-        String server = runId.equals(Handshake.UNKNOWN_RUN) ? address.toString() : runId;
-        return doubtful.computeIfAbsent(server, absent -> new DoubtfulConnections(address.toString()));
+    InDoubtConnections inDoubtConnections(NodeAddress address, String runId) {
+        String server = runId.equals(Handshake.UNKNOWN_RUN_ID) ? address.toString() : runId;
+        return inDoubt.computeIfAbsent(server, absent -> new InDoubtConnections(address.toString()));
     }
 
-    Killer killer() {
+    ConnectionKiller killer() {
         return killer;
     }
 
@@ -80,8 +81,7 @@ public final class Dialer {
         return lastStep;
     }
 
-    /** The present turn of the loop. */
-    public LoopFlush flush() {
+    public WriteBatcher flush() {
         return flush;
     }
 
@@ -89,12 +89,12 @@ public final class Dialer {
         return loop;
     }
 
-    /** What became of the calls of this loop, by node. */
+    /** Returns this loop's request metrics. */
     public NodeMeters meters() {
         return meters;
     }
 
-    Memory memory() {
+    MemoryBudget memory() {
         return environment.memory();
     }
 
@@ -103,14 +103,14 @@ public final class Dialer {
     }
 
     /**
-     * Begins to connect to an address, whose name is resolved now; the listener hears how it goes on.
+     * Resolves an address and starts connecting. The listener is notified of the result.
      *
-     * @param forClient whether it needs one of the {@link Descriptors} of clients
+     * @param forClient whether the connection counts toward the clients' {@link DescriptorBudget}
      */
     NodeLink dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory());
-        // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
-        // that socket's events, which this turn of the loop still holds.
+        // Connect in a later task. Otherwise the new socket could reuse the descriptor of one that was just closed, and
+        // receive that socket's pending epoll events.
         PrimaryTracker tracker = tracker(address);
         if (tracker == null) {
             loop.execute(() -> connect(address, link, forClient));
@@ -118,11 +118,11 @@ public final class Dialer {
         }
         CompletableFuture<?> unused = tracker.primary()
                 .whenCompleteAsync(
-                        (primary, problem) -> {
-                            if (problem != null) {
-                                link.lose(Cause.of(NodeLink.words(problem.getCause())));
+                        (primary, error) -> {
+                            if (error != null) {
+                                link.fail(DisconnectReason.of(NodeLink.describe(error.getCause())));
                             } else {
-                                connect(address.at(primary.host(), primary.port()), link, forClient);
+                                connect(address.withServer(primary.host(), primary.port()), link, forClient);
                             }
                         },
                         loop);
@@ -131,29 +131,29 @@ public final class Dialer {
 
     private void connect(NodeAddress address, NodeLink link, boolean forClient) {
         if (address.host().equals(NodeAddress.UNKNOWN_HOST)) {
-            link.lose(Cause.of("the cluster knows no address for it"));
+            link.fail(DisconnectReason.of("the cluster knows no address for it"));
             return;
         }
-        if (forClient && !environment.descriptors().takeForConnection()) {
-            link.lose(Cause.of(Descriptors.NONE_LEFT));
+        if (forClient && !environment.descriptors().tryAcquireForConnection()) {
+            link.fail(DisconnectReason.of(DescriptorBudget.EXHAUSTED_MESSAGE));
             return;
         }
         ChannelFuture connecting = environment.connect(
-                loop, address, options.connectTimeout(), address.tls() ? secured(address, link) : link);
+                loop, address, options.connectTimeout(), address.tls() ? tlsInitializer(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                link.lose(Cause.of(NodeLink.words(done.cause())));
+                link.fail(DisconnectReason.of(NodeLink.describe(done.cause())));
             }
             if (forClient) {
-                Future<?> over = done.isSuccess() ? connecting.channel().closeFuture() : done;
+                Future<?> finished = done.isSuccess() ? connecting.channel().closeFuture() : done;
                 Future<?> unusedEnd =
-                        over.addListener(closed -> environment.descriptors().giveBack());
+                        finished.addListener(closed -> environment.descriptors().release());
             }
         });
     }
 
-    /** Puts TLS before a link, which begins when the node has proved who it is. */
-    private ChannelInitializer<Channel> secured(NodeAddress address, NodeLink link) {
+    /** Returns an initializer that starts the link after a successful TLS handshake. */
+    private ChannelInitializer<Channel> tlsInitializer(NodeAddress address, NodeLink link) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
@@ -164,7 +164,6 @@ public final class Dialer {
         };
     }
 
-    /** Lets a link begin after the handshake. */
     private static final class TlsHandshake extends ChannelInboundHandlerAdapter {
         private final NodeLink link;
 
@@ -174,7 +173,7 @@ public final class Dialer {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            // The link begins after the handshake.
+            // Not propagated: the link starts after the TLS handshake.
         }
 
         @Override
@@ -182,9 +181,9 @@ public final class Dialer {
             if (event instanceof SslHandshakeCompletionEvent handshake) {
                 if (handshake.isSuccess()) {
                     context.pipeline().replace(this, "link", link);
-                    link.begin();
+                    link.start();
                 } else {
-                    link.lose(NodeLink.tlsFailure(handshake.cause()));
+                    link.fail(NodeLink.tlsFailure(handshake.cause()));
                     Future<?> unused = context.close();
                 }
             }
@@ -192,12 +191,12 @@ public final class Dialer {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            link.lose(Cause.of("it closed the connection during the TLS handshake"));
+            link.fail(DisconnectReason.of("it closed the connection during the TLS handshake"));
         }
 
         @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-            link.lose(NodeLink.tlsFailure(thrown));
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            link.fail(NodeLink.tlsFailure(cause));
             Future<?> unused = context.close();
         }
     }

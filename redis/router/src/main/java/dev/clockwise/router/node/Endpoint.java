@@ -5,26 +5,26 @@ import dev.clockwise.Topology;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node at its address. Two topologies mean the same server if its endpoints are equal, whatever its weight is.
+ * A node's id and address. Nodes of two topologies are the same server if their endpoints are equal, regardless of
+ * weight.
  *
- * @param id the node's id
- * @param address its address as the document has it
+ * @param id the node id
+ * @param address the address as written in the topology document
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record Endpoint(String id, @Nullable String address) {
 
-    /** The endpoint of a node. */
     public static Endpoint of(Node node) {
         return new Endpoint(node.id(), node.address());
     }
 
-    /** Whether a topology has this node at this address. */
+    /** Returns whether a topology contains this node at this address. */
     public boolean isIn(Topology topology) {
         return topology.node(id).map(Endpoint::of).filter(this::equals).isPresent();
     }
 
-    /** Only the id: the address may hold a password. */
+    /** Returns only the id, because the address may contain a password. */
     @Override
     public String toString() {
         return id;

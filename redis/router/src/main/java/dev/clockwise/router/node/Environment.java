@@ -9,35 +9,41 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The router's entry point to the outside: time, timers, randomness and connections. A test replaces it to run the router on a
- * virtual clock and network. Thread-safe.
+ * Provides the router's clock, timers, randomness and network. Simulations replace it with a virtual clock and network.
+ * Thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface Environment {
 
-    /** The event loops. They run all work and all timers, and their {@link EventLoop#ticker() ticker} is the clock. */
+    /**
+     * Returns the event loops, which run all tasks and timers. Their {@link EventLoop#ticker() ticker} is the monotonic
+     * clock.
+     */
     List<EventLoop> loops();
 
-    /** The time of day, for the deadlines in documents. It may differ between machines, and it may jump. */
+    /**
+     * Returns the wall-clock time, used only for deadlines in topology documents. It may jump and differ between
+     * machines.
+     */
     default Instant now() {
         return Instant.now();
     }
 
-    /** Bounds what clients make the router hold. */
-    default Memory memory() {
-        return Memory.UNBOUNDED;
+    /** Returns the memory budget for client buffers. */
+    default MemoryBudget memory() {
+        return MemoryBudget.UNBOUNDED;
     }
 
-    /** Randomness, for the calling thread. */
+    /** Returns a random generator for the calling thread. */
     RandomGenerator random();
 
-    /** The file descriptors that clients may use. */
-    default Descriptors descriptors() {
-        return Descriptors.unlimited();
+    /** Returns the file descriptor budget for clients. */
+    default DescriptorBudget descriptors() {
+        return DescriptorBudget.unlimited();
     }
 
-    /** Begins to open a channel to a node, in one of the loops. It fails when the timeout is over. */
+    /** Starts connecting to a node in the given event loop, with a timeout. */
     ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler);
 }

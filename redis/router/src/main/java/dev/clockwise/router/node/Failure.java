@@ -1,28 +1,27 @@
 package dev.clockwise.router.node;
 
 /**
- * Why a call has no answer.
+ * The reason that a call has no reply.
  *
- * @param kind what is known of its effect
- * @param text what happened, for people, on one line: the node, its address, the cause, and what helps
+ * @param kind what is known about the call's effect
+ * @param text a human-readable line with the node, its address, the cause and the remedy
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record Failure(Kind kind, String text) {
 
-    /** What is known of a call without an answer. */
     public enum Kind {
-        /** It was never sent, because the node cannot be reached. */
+        /** Not sent: the node is unreachable. */
         DOWN("NODEDOWN"),
-        /** It was never sent, because its time was over before the node was reached. */
+        /** Not sent: the call timed out while waiting for a connection. */
         UNREACHED("NODEDOWN"),
-        /** It was never sent, because the node runs a script. */
+        /** Not sent: the node is running a script. */
         BUSY("BUSY"),
-        /** It was never sent, because too many calls wait. */
+        /** Not sent: too many calls are queued. */
         OVERLOADED("OVERLOADED"),
-        /** It was not carried out, because its keys began to move while it waited for the node. */
+        /** Not executed: the call's keys started moving while it was queued. */
         STALE("TRYAGAIN"),
-        /** Its bytes may have left, so that nobody knows whether it was carried out. It is never sent again. */
+        /** The request may have reached the node, so its outcome is unknown. It is never resent. */
         UNKNOWN("OUTCOMEUNKNOWN");
 
         private final String code;
@@ -31,27 +30,27 @@ public record Failure(Kind kind, String text) {
             this.code = code;
         }
 
-        /** The word that begins the error that a client gets. */
+        /** Returns the error prefix that the client receives. */
         public String code() {
             return code;
         }
     }
 
-    /** The error that a client gets. */
+    /** Returns the complete error for the client. */
     public String error() {
         return kind.code() + " " + text;
     }
 
-    /** Returns whether the call was sent, and its node then stayed silent for too long. */
+    /** Returns whether the call was sent and then timed out. */
     public boolean isTimeout() {
-        return kind == Kind.UNKNOWN && text.contains(Cause.SILENT.text());
+        return kind == Kind.UNKNOWN && text.contains(DisconnectReason.TIMEOUT.text());
     }
 
-    private static final int MOST_SHOWN = 200;
+    private static final int MAX_DISPLAY_CHARS = 200;
 
-    /** What a node said, for people, on one line, and not too long. */
-    public static String shown(String text) {
+    /** Converts text from a node to a single line of limited length, for use in messages. */
+    public static String sanitize(String text) {
         String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
-        return line.length() > MOST_SHOWN ? line.substring(0, MOST_SHOWN) + "…" : line;
+        return line.length() > MAX_DISPLAY_CHARS ? line.substring(0, MAX_DISPLAY_CHARS) + "…" : line;
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,24 +10,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first calls of a channel: login, protocol, name and identity, and then one more {@link Step}. Used in one event loop.
+ * Initializes a node channel: authenticates, selects the protocol, sets the client name, identifies the server, and
+ * runs a final {@link Step}. Confined to one event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Handshake {
     /** The run id of a server that does not report it. */
-    public static final String UNKNOWN_RUN = "unknown";
+    public static final String UNKNOWN_RUN_ID = "unknown";
 
-    /** Decides whether a channel may serve. Its calls follow those of the login. */
+    /** Decides whether a channel may be used. Its commands are sent after authentication. */
     public interface Step {
-        /** Accepts each channel whose login has passed. */
-        Step NONE = handshake -> handshake.ask(reply -> handshake.accept(), "PING");
+        /** Accepts any channel that has authenticated. */
+        Step NONE = handshake -> handshake.send(reply -> handshake.accept(), "PING");
 
-        /** Ends the handshake, now or later, by {@link Handshake#accept} or one of its siblings. */
+        /**
+         * Runs the step, which must eventually call {@link Handshake#accept}, {@link Handshake#refuse} or another
+         * completing method.
+         */
         void run(Handshake handshake);
 
-        /** Runs with the health checks of a channel that serves. */
+        /** Called at each health check of an established channel. */
         default CompletableFuture<?> maintain(Handshake handshake) {
             return CompletableFuture.completedFuture(null);
         }
@@ -37,17 +41,17 @@ public final class Handshake {
 
     record Accepted() implements Result {}
 
-    record Refused(Cause cause) implements Result {}
+    record Refused(DisconnectReason cause) implements Result {}
 
-    /** The name's version is below the least that the server accepts, but the router has that version by now. */
-    record Outdated(long least) implements Result {}
+    /** The client name carries a version below the server's minimum, but the router has since caught up. */
+    record Outdated(long minVersion) implements Result {}
 
     private final NodeAddress address;
     private final ConnectionName name;
     private final NodeClient client;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private @Nullable ConnectionId id;
-    private String runId = UNKNOWN_RUN;
+    private String runId = UNKNOWN_RUN_ID;
     private boolean clusterNode;
 
     Handshake(NodeAddress address, ConnectionName name, Consumer<Call> channel) {
@@ -56,83 +60,84 @@ public final class Handshake {
         this.client = NodeClient.over(channel);
     }
 
-    /** Sends all calls at once. The channel's name gets {@code version}. */
+    /** Sends the handshake commands as one pipeline, with {@code version} in the client name. */
     CompletableFuture<Result> run(RedisProtocol protocol, long version, Step last) {
         String password = address.password();
         if (password != null) {
-            ask(this::refuseIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
+            send(this::refuseIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
         }
         if (protocol == RedisProtocol.CONTROL) {
             Step.NONE.run(this);
             return result;
         }
         if (protocol == RedisProtocol.RESP3) {
-            ask(this::refuseIfError, "HELLO", "3");
+            send(this::refuseIfError, "HELLO", "3");
         }
-        ask(this::endIfBusy, "CLIENT", "SETNAME", name.report(version));
-        ask(this::noteRun, "INFO", "server");
-        ask(this::identify, "CLIENT", "INFO");
+        send(this::refuseIfBusy, "CLIENT", "SETNAME", name.nameFor(version));
+        send(this::recordServerInfo, "INFO", "server");
+        send(this::recordConnectionId, "CLIENT", "INFO");
         last.run(this);
         return result;
     }
 
     /** Ignores a missing reply, because the connection reports why it was lost. */
-    private void ask(Consumer<Value> then, Object... words) {
-        CompletableFuture<?> unused = client.send(Words.command(words)).thenAccept(then);
+    private void send(Consumer<Value> callback, Object... arguments) {
+        CompletableFuture<?> unused =
+                client.send(RespConversions.command(arguments)).thenAccept(callback);
     }
 
     private void refuseIfError(Value reply) {
         if (reply instanceof Value.Error error) {
-            // A server that is no Redis may repeat what it was sent.
+            // A server that is not Redis may echo the password.
             String password = address.password();
             String text = error.text();
-            refuse(Failure.shown(password == null ? text : text.replace(password, "(the password)")));
+            refuse(Failure.sanitize(password == null ? text : text.replace(password, "(the password)")));
         }
     }
 
-    private void endIfBusy(Value reply) {
+    private void refuseIfBusy(Value reply) {
         if (reply instanceof Value.Error error && error.text().startsWith("BUSY ")) {
-            busy();
+            refuseAsBusy();
         }
     }
 
-    private void noteRun(Value reply) {
-        endIfBusy(reply);
+    private void recordServerInfo(Value reply) {
+        refuseIfBusy(reply);
         InfoReply info = InfoReply.parse(reply.toString());
         clusterNode = info.text("redis_mode").equals("cluster")
                 || info.text("server_mode").equals("cluster");
         runId = info.runId().orElse(runId);
     }
 
-    private void identify(Value reply) {
-        endIfBusy(reply);
+    private void recordConnectionId(Value reply) {
+        refuseIfBusy(reply);
         for (ClientEntry self : ClientEntry.parseList(reply.toString())) {
             id = new ConnectionId(self.id(), self.address(), runId);
         }
     }
 
-    /** The channel may serve. */
+    /** Accepts the channel. */
     public void accept() {
         result.complete(new Accepted());
     }
 
-    /** The channel may not serve. */
-    public void refuse(String why) {
-        result.complete(new Refused(Cause.of(why)));
+    /** Rejects the channel. */
+    public void refuse(String reason) {
+        result.complete(new Refused(DisconnectReason.of(reason)));
     }
 
-    /** The node runs a script, so the handshake begins again later. */
-    public void busy() {
-        result.complete(new Refused(Cause.BUSY));
+    /** Rejects the channel because the node is running a script. The connection is retried later. */
+    public void refuseAsBusy() {
+        result.complete(new Refused(DisconnectReason.BUSY));
     }
 
-    /** A new channel is to be opened, with at least this version in its name. */
+    /** Requests a new channel whose client name carries at least this version. */
     public void restart(long version) {
         result.complete(new Outdated(version));
     }
 
-    /** Whether it has a result, or has lost its channel. */
-    public boolean isOver() {
+    /** Returns whether the handshake has a result or has lost its channel. */
+    public boolean isDone() {
         return result.isDone();
     }
 
@@ -141,32 +146,30 @@ public final class Handshake {
         return client;
     }
 
-    /** Where the node is. */
     public NodeAddress address() {
         return address;
     }
 
-    /** Who speaks. */
-    public Role role() {
+    public ConnectionRole role() {
         return name.role;
     }
 
-    /** The version in the channel's name. */
+    /** Returns the topology version in the channel's client name. */
     public long namedVersion() {
-        return name.reported();
+        return name.sentVersion();
     }
 
-    /** The version that the process has for this node now. */
+    /** Returns the topology version that this process currently uses for the node. */
     public long version() {
-        return name.present();
+        return name.currentVersion();
     }
 
-    /** Whether the server has reported that it belongs to a Redis Cluster. */
+    /** Returns whether the server runs in cluster mode. */
     public boolean isClusterNode() {
         return clusterNode;
     }
 
-    /** The server has this id until it is restarted. */
+    /** Returns the server's {@code run_id}, which changes on every restart. */
     public String runId() {
         return runId;
     }

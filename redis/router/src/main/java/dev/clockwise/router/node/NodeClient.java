@@ -2,7 +2,7 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -24,23 +24,23 @@ import java.util.function.Function;
 @SuppressWarnings({"InvalidBlockTag", "exports"})
 @FunctionalInterface
 public interface NodeClient {
-    /** Returns a client for use in the connection's event loop. Its results fail with {@link Failed}. */
+    /** Returns a client for use in the connection's event loop. Its results fail with {@link CommandFailure}. */
     static NodeClient over(NodeConnection connection) {
         return over(connection::send);
     }
 
     /** Returns a client over anything that sends calls, such as a handshake. */
     static NodeClient over(Consumer<Call> connection) {
-        return over(connection, failure -> new Failed(failure.error(), false));
+        return over(connection, failure -> new CommandFailure(failure.error(), false));
     }
 
     /** Returns a client that uses {@code unanswered} to create the exception for a command without a reply. */
     static NodeClient over(Consumer<Call> connection, Function<Failure, RuntimeException> unanswered) {
-        return words -> {
+        return arguments -> {
             CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
             CompletableFuture<Value> value = reply.thenApply(ValueParser::parse);
-            connection.accept(new OwnCall(
-                    RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
+            connection.accept(new InternalCall(
+                    RequestReader.request(ByteBufAllocator.DEFAULT, arguments).frame(),
                     reply::complete,
                     failure -> value.completeExceptionally(unanswered.apply(failure))));
             return value;
@@ -48,24 +48,24 @@ public interface NodeClient {
     }
 
     /** Sends a command. An error reply is returned as a {@link Value.Error}; the result fails only if there is no reply. */
-    CompletableFuture<Value> send(byte[]... words);
+    CompletableFuture<Value> send(byte[]... arguments);
 
     /** Returns the exception for an error reply. */
-    default RuntimeException refusal(String command, String error) {
-        return new Failed(error, true);
+    default RuntimeException errorException(String command, String error) {
+        return new CommandFailure(error, true);
     }
 
-    /** Sends a command that {@code Words.command} encodes. An error reply fails the result with its {@link #refusal}. */
-    default CompletableFuture<Value> ask(Object... parts) {
-        return ask(Words.command(parts));
+    /** Sends a command that {@code Words.command} encodes. An error reply fails the result with its {@link #errorException}. */
+    default CompletableFuture<Value> execute(Object... parts) {
+        return execute(RespConversions.command(parts));
     }
 
-    /** Sends an encoded command. An error reply fails the result with its {@link #refusal}. */
-    default CompletableFuture<Value> ask(byte[][] words) {
-        byte[] name = words[0];
-        return send(words).thenApply(reply -> {
+    /** Sends an encoded command. An error reply fails the result with its {@link #errorException}. */
+    default CompletableFuture<Value> execute(byte[][] arguments) {
+        byte[] name = arguments[0];
+        return send(arguments).thenApply(reply -> {
             if (reply instanceof Value.Error error) {
-                throw refusal(new String(name, StandardCharsets.UTF_8), error.text());
+                throw errorException(new String(name, StandardCharsets.UTF_8), error.text());
             }
             return reply;
         });
@@ -73,41 +73,41 @@ public interface NodeClient {
 
     /** Returns a section of {@code INFO}. */
     default CompletableFuture<InfoReply> info(String section) {
-        return ask("INFO", section).thenApply(reply -> InfoReply.parse(reply.toString()));
+        return execute("INFO", section).thenApply(reply -> InfoReply.parse(reply.toString()));
     }
 
     /** Returns the connections that {@code CLIENT LIST} reports with the given arguments. */
     default CompletableFuture<List<ClientEntry>> clients(String... filter) {
-        return ask("CLIENT", "LIST", List.of(filter)).thenApply(reply -> ClientEntry.parseList(reply.toString()));
+        return execute("CLIENT", "LIST", List.of(filter)).thenApply(reply -> ClientEntry.parseList(reply.toString()));
     }
 
-    /** The node answered with an error, or not at all. The message is an error for a client. */
-    final class Failed extends RuntimeException {
+    /** Thrown if the node replied with an error or did not reply. The message is a valid Redis error. */
+    final class CommandFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final boolean answered;
+        private final boolean errorReply;
 
-        private Failed(String error, boolean answered) {
+        private CommandFailure(String error, boolean errorReply) {
             super(error, null, false, false);
-            this.answered = answered;
+            this.errorReply = errorReply;
         }
 
-        /** The failure behind the problem of a stage. */
-        public static Failed of(Throwable problem) {
-            Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
-            return cause instanceof Failed failed
+        /** Unwraps or converts the exception of a failed future. */
+        public static CommandFailure of(Throwable throwable) {
+            Throwable cause = throwable instanceof CompletionException ? throwable.getCause() : throwable;
+            return cause instanceof CommandFailure failed
                     ? failed
-                    : new Failed("ERR " + Failure.shown(String.valueOf(cause)), true);
+                    : new CommandFailure("ERR " + Failure.sanitize(String.valueOf(cause)), true);
         }
 
-        /** The error, with its code as the first word. */
+        /** Returns the error, starting with its prefix. */
         public String error() {
             return String.valueOf(getMessage());
         }
 
-        /** Whether the node itself gave the error. */
-        public boolean wasAnswered() {
-            return answered;
+        /** Returns whether the error is a reply from the node, as opposed to a connection failure. */
+        public boolean isErrorReply() {
+            return errorReply;
         }
     }
 }

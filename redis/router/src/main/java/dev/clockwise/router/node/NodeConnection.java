@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a node that many clients share: calls leave in the order in which they come, and their replies come
- * back in that order. It connects when it is first needed and then whenever it can, for as long as it is open.
+ * A pipelined connection to one node. Calls are sent and answered in order. The connection is opened on first use, and
+ * a shared connection reconnects until it is closed.
  *
- * <p>A call that was not sent waits for the connection until its time is over. One that may have left gets no second
- * chance when the connection breaks, unless it {@linkplain Call#mayRepeat() may be repeated}.
+ * <p>An unsent call waits for the connection until it times out. A call that may have been sent fails if the connection
+ * breaks, unless it {@linkplain Call#mayRepeat() may be repeated}.
  *
- * <p>Calls go straight to the {@link CallQueue}. The {@link Connector} keeps a channel open for it. Used in one event loop.
+ * <p>The {@link CallQueue} holds the calls, and the {@link Connector} manages the channel. Confined to one event loop.
  *
  * @hidden internal
  */
@@ -30,118 +30,128 @@ public final class NodeConnection {
     private final Connector connector;
     private final CallQueue queue;
     private final PendingCalls calls;
-    private CompletableFuture<?> maintaining = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> maintenance = CompletableFuture.completedFuture(null);
 
     private NodeConnection(
             Node node,
             RedisProtocol protocol,
             Dialer dialer,
-            Versions versions,
+            RoutingVersions versions,
             NodeObserver observer,
             @Nullable Consumer<ConnectionId> killer) {
         this.node = node;
         this.protocol = protocol;
         this.dialer = dialer;
-        this.name = new ConnectionName(dialer.options().name(), () -> versions.present(node), this::renameLater);
+        this.name = new ConnectionName(dialer.options().name(), () -> versions.current(node), this::renameLater);
         this.connector = new Connector(node, protocol, dialer, name, versions, observer, killer);
         this.queue = connector.queue();
         this.calls = queue.calls();
     }
 
-    /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
+    /**
+     * Creates a connection for many clients, without connecting yet. The observer is notified of reachability changes.
+     */
     public static NodeConnection shared(
-            Node node, RedisProtocol protocol, Dialer dialer, Versions versions, NodeObserver observer) {
+            Node node, RedisProtocol protocol, Dialer dialer, RoutingVersions versions, NodeObserver observer) {
         return new NodeConnection(node, protocol, dialer, versions, observer, null);
     }
 
     /**
-     * A connection for one user. It ends when it breaks, because the node forgets its state.
+     * Creates a connection for a single user. It does not reconnect, because its server-side state would be lost.
      *
-     * @param killer ends it at the node, if it breaks with calls unanswered
+     * @param killer kills the server side of the connection if it breaks with unanswered calls
      */
     public static NodeConnection exclusive(
-            Node node, RedisProtocol protocol, Dialer dialer, Versions versions, Consumer<ConnectionId> killer) {
+            Node node, RedisProtocol protocol, Dialer dialer, RoutingVersions versions, Consumer<ConnectionId> killer) {
         return new NodeConnection(node, protocol, dialer, versions, new NodeObserver() {}, killer);
     }
 
-    /** An exclusive connection that is refused if the node's fence is above the mover's own version. */
+    /** Creates an exclusive connection that fails if the node's fence is above the mover's version. */
     public static NodeConnection mover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
         NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
-        connection.name.role = Role.MOVER;
+        connection.name.role = ConnectionRole.MOVER;
         return connection;
     }
 
-    /** The protocol that it was opened with. */
     public RedisProtocol protocol() {
         return protocol;
     }
 
-    /** How the node knows it; null while it is not connected, or if the node does not report. */
+    /**
+     * Returns the server-side identity of this connection, or null if it is disconnected or the server does not report
+     * one.
+     */
     public @Nullable ConnectionId id() {
         Handshake handshake = connector.handshake();
         return handshake == null ? null : handshake.id();
     }
 
-    /** The run id of the server; {@link Handshake#UNKNOWN_RUN} while it is not connected, or if the server does not report. */
+    /**
+     * Returns the server's run id, or {@link Handshake#UNKNOWN_RUN_ID} if disconnected or the server does not report
+     * one.
+     */
     public String runId() {
         Handshake handshake = connector.handshake();
-        return handshake == null ? Handshake.UNKNOWN_RUN : handshake.runId();
+        return handshake == null ? Handshake.UNKNOWN_RUN_ID : handshake.runId();
     }
 
-    /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
-    public void listen(PushListener listener) {
+    /**
+     * Registers a listener for push messages. A router connection becomes an observer, which is exempt from fencing.
+     */
+    public void setPushListener(PushListener listener) {
         connector.listen(listener);
-        name.role = name.role == Role.MOVER ? Role.MOVER : Role.ONLOOKER;
+        name.role = name.role == ConnectionRole.MOVER ? ConnectionRole.MOVER : ConnectionRole.OBSERVER;
     }
 
-    /** Like {@link #listen}, for a connection that reads keys for clients. It obeys the fence. */
-    public void listenUnderFence(PushListener listener) {
+    /**
+     * Registers a listener for push messages on a connection that reads keys for clients, and so remains subject to
+     * fencing.
+     */
+    public void setFencedPushListener(PushListener listener) {
         connector.listen(listener);
     }
 
-    /** Lets this new connection pass every fence. It must never write a key, or read one for a client. */
-    public NodeConnection onlooker() {
-        name.role = Role.ONLOOKER;
+    /** Exempts this new connection from fencing. It must never write a key or read one for a client. */
+    public NodeConnection asObserver() {
+        name.role = ConnectionRole.OBSERVER;
         return this;
     }
 
-    /** Counts this new connection among the {@link Descriptors} of clients. */
+    /** Counts this new connection toward the clients' {@link DescriptorBudget}. */
     public NodeConnection forClient() {
         connector.countAsClient();
         return this;
     }
 
-    /** The node at the other end. */
     public Node node() {
         return node;
     }
 
-    /** Whether calls are sent as they come. */
+    /** Returns whether the connection is established and has completed its handshake. */
     public boolean isReady() {
         return connector.state() == Connector.State.READY;
     }
 
-    /** Whether the node could not be reached when it was tried last, so that calls fail at once. */
+    /** Returns whether the last connection attempt failed, in which case calls fail immediately. */
     public boolean isDown() {
         return queue.isDown();
     }
 
-    /** Whether it is closed, or about to be, and takes no more calls. */
+    /** Returns whether the connection is closed or closing. */
     public boolean isClosed() {
         return queue.isClosed();
     }
 
-    /** Whether one of its calls waits at the node for an element. */
+    /** Returns whether a blocking command is in flight. */
     public boolean isBlocked() {
         return calls.hasBlocked();
     }
 
-    /** How many calls have no reply yet, sent or not. */
+    /** Returns the number of queued and in-flight calls. */
     public int pending() {
         return calls.size();
     }
 
-    /** How it stands now. */
     public ConnectionStatus status() {
         return new ConnectionStatus(
                 node.id(),
@@ -152,39 +162,42 @@ public final class NodeConnection {
                 calls.unanswered());
     }
 
-    /** Connects, if it is not connected or about to be. */
+    /** Starts connecting if the connection is idle. */
     public void connect() {
         connector.connect();
     }
 
-    /** Connects now, even if the next try is not due yet. The result is done when this try has succeeded or failed. */
+    /** Connects without waiting for the reconnect delay. The future completes when the attempt succeeds or fails. */
     public CompletableFuture<Void> connectNow() {
         return connector.connectNow();
     }
 
     /**
-     * Whether more calls should wait until {@link #whenWritable} says so, for the node does not take what was sent, or much
-     * waits for the connection.
+     * Returns whether the connection can accept more calls. If not, senders should pause until {@link #whenWritable}
+     * fires.
      */
     public boolean isWritable() {
         return queue.isWritable();
     }
 
-    /** Runs something once the node takes calls again, or the connection is gone. */
+    /** Runs a callback when the connection becomes writable or is lost. */
     public void whenWritable(Runnable resume) {
         queue.whenWritable(resume);
     }
 
-    /** Sends a call, or lets it wait for the connection, or lets it fail where the node is down. */
+    /** Sends a call. It is queued while connecting, and fails immediately if the node is down. */
     public void send(Call call) {
         if (queue.add(call)) {
             connector.sendWaiting();
         }
     }
 
-    /** Puts the present version into the connection's name, behind all calls so far, sent or not. Not within a transaction. */
+    /**
+     * Updates the client name with the current topology version, after all earlier calls. Must not be used inside
+     * MULTI.
+     */
     public void rename() {
-        queue.renameNext();
+        queue.scheduleRename();
         queue.renameIfDue();
     }
 
@@ -194,55 +207,58 @@ public final class NodeConnection {
         }
     }
 
-    /** Lets the last step of the handshake {@linkplain Handshake.Step#maintain maintain} what it keeps at the node. */
+    /** Runs the {@linkplain Handshake.Step#maintain periodic maintenance} of the final handshake step. */
     public void maintain() {
         Handshake handshake = connector.handshake();
-        if (isReady() && handshake != null && maintaining.isDone()) {
-            maintaining = dialer.lastStep().maintain(handshake);
+        if (isReady() && handshake != null && maintenance.isDone()) {
+            maintenance = dialer.lastStep().maintain(handshake);
         }
     }
 
-    /** The step that ends its handshakes. */
+    /** Returns the final handshake step. */
     public Handshake.Step lastStep() {
         return dialer.lastStep();
     }
 
-    Cause cause() {
+    DisconnectReason cause() {
         return queue.cause();
     }
 
-    /** Its user has left nothing at the server. So it may go on at another one after a failover. */
-    public void forgetUser() {
+    /** Declares that the connection has no server-side state, so that it may switch servers after a failover. */
+    public void markStateless() {
         queue.clearStateful();
     }
 
-    /** Ends a broken channel at the node now. Nothing waits for the answer. If none comes, that channel is doubtful. */
+    /**
+     * Kills a broken channel on the server, without waiting. If the server does not reply, that channel is marked as in
+     * doubt.
+     */
     public void kill(ConnectionId id) {
-        send(Killer.call(id, dead -> {
-            if (!dead && (!isReady() || calls.hasLate())) {
-                dialer.doubtful(NodeAddress.of(node), id.runId()).add(id);
+        send(ConnectionKiller.killCall(id, dead -> {
+            if (!dead && (!isReady() || calls.hasTimedOut())) {
+                dialer.inDoubtConnections(NodeAddress.of(node), id.runId()).add(id);
             }
         }));
     }
 
-    /** Ends the present channel. A shared connection opens another, which must pass the handshake. */
-    public void reconnect(String why) {
+    /** Closes the current channel if it is ready. A shared connection then reconnects. */
+    public void reconnect(String reason) {
         if (isReady()) {
-            drop(why);
+            drop(reason);
         }
     }
 
-    /** Like {@link #reconnect}, also during a handshake. An exclusive connection ends. */
-    public void drop(String why) {
-        connector.drop(why);
+    /** Like {@link #reconnect}, but also interrupts a handshake. An exclusive connection stays closed. */
+    public void drop(String reason) {
+        connector.drop(reason);
     }
 
-    /** Takes no more calls, and closes when all have their replies. */
+    /** Rejects further calls, and closes once the pending ones have been answered. */
     public void close() {
         connector.close();
     }
 
-    /** Closes at once: calls without a reply get none. */
+    /** Closes immediately and fails all pending calls. */
     public void abort() {
         connector.abort();
     }

@@ -2,17 +2,12 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 
-/**
- * The errors of calls that fail at a node. Immutable.
- *
- * @param node the node
- * @param address where it is
- */
+/** Builds the {@link Failure}s for calls to one node. Immutable. */
 record NodeErrors(Node node, NodeAddress address) {
 
-    /** It takes no call, for this reason. */
-    Failure notSent(Cause cause) {
-        return cause.kind() == Cause.Kind.BUSY
+    /** Returns the failure for a call that was not sent because the node is down or busy. */
+    Failure notSent(DisconnectReason cause) {
+        return cause.kind() == DisconnectReason.Kind.BUSY
                 ? new Failure(
                         Failure.Kind.BUSY,
                         this
@@ -20,36 +15,36 @@ record NodeErrors(Node node, NodeAddress address) {
                 : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent");
     }
 
-    /** The call's route is older than the node's fence. */
+    /** Returns the failure for a call that was routed with a version below the node's fence. */
     Failure stale() {
         return new Failure(
                 Failure.Kind.STALE,
-                "the topology changed while this command waited for " + this + ": nothing was done; send it again");
+                "the topology changed while this command waited for " + this + ": it was not executed; send it again");
     }
 
-    /** It was not reached before the call's time was over. */
-    Failure unreached() {
+    /** Returns the failure for a call that timed out while waiting for the connection. */
+    Failure connectTimeout() {
         return new Failure(Failure.Kind.UNREACHED, this + " was not reached in time: nothing was sent");
     }
 
-    /** So many calls wait for it, and no more may. */
+    /** Returns the failure for a call that exceeds the queue limit. */
     Failure overloaded(int waiting) {
         return new Failure(
                 Failure.Kind.OVERLOADED,
-                this + " has " + waiting + " calls waiting, which is the limit: nothing was sent");
+                this + " has " + waiting + " queued requests, which is the limit: nothing was sent");
     }
 
-    /** Requests that wait for nodes fill their part of the memory. */
-    Failure noRoom(int bytes) {
+    /** Returns the failure for a call that exceeds the memory limit. */
+    Failure outOfMemory(int bytes) {
         return new Failure(
                 Failure.Kind.OVERLOADED,
-                "the router has no room for " + bytes + " more bytes on their way to " + this
-                        + ": nothing was sent; send it again later, or raise -Xmx");
+                "the router does not have enough memory to buffer " + bytes + " more bytes for " + this
+                        + ": nothing was sent; retry later, or raise -Xmx");
     }
 
-    /** This happened after the call may have left. */
-    Failure unknown(String what) {
-        return new Failure(Failure.Kind.UNKNOWN, this + " " + what + ": nobody knows whether this was done");
+    /** Returns the failure for a call that may have been sent before the given event. */
+    Failure outcomeUnknown(String event) {
+        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed");
     }
 
     @Override

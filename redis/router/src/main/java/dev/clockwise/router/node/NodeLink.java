@@ -2,9 +2,9 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
-import dev.clockwise.wire.resp.EndMarks;
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.ReplyReader;
+import dev.clockwise.wire.resp.ScriptReplyGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -20,104 +20,97 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One channel to a node, from its connect to its end: gives the replies that arrive, and takes bytes. Used in the
- * channel's event loop.
+ * The Netty handler for one channel to a node. Writes calls, and splits incoming data into replies and push messages.
+ * Confined to the channel's event loop.
  */
 final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
 
-    /** Hears of a channel. */
+    /** Receives the channel's events. */
     interface Listener {
 
-        /** It is connected. */
-        void connected(NodeLink link);
+        void onConnected(NodeLink link);
 
-        /** A reply has arrived, which the listener owns. */
-        void received(NodeLink link, ByteBuf reply);
+        /** Called for each reply. The listener takes ownership of the buffer. */
+        void onReply(NodeLink link, ByteBuf reply);
 
-        /** A message that is no reply has arrived, which the listener owns. */
-        void pushed(NodeLink link, ByteBuf message);
+        /** Called for each push message. The listener takes ownership of the buffer. */
+        void onPush(NodeLink link, ByteBuf message);
 
-        /** The node takes bytes again. */
-        void writable();
+        void onWritable();
 
-        /** It broke, or was not to be had, for this reason. Called at most once, and not after {@link #close}. */
-        void lost(NodeLink link, Cause why);
+        /** Called at most once, when the channel breaks or cannot be opened. Not called after {@link #close}. */
+        void onLost(NodeLink link, DisconnectReason reason);
     }
 
     private static final String REFUSED = "Connection refused";
 
-    /** So many bytes of a dropped message are kept. They report whose it was. */
-    private static final int HEAD = 1 << 10;
+    /** The part of a dropped push message that is kept to identify its Pub/Sub channel. */
+    private static final int DROPPED_PREFIX_BYTES = 1 << 10;
 
     private final Listener listener;
-    private final LoopFlush flush;
+    private final WriteBatcher flush;
     private final RedisProtocol protocol;
     private final ReplyReader reader;
-    private final EndMarks marks;
+    private final ScriptReplyGuard marks;
 
-    private final int mostBytes;
+    private final int maxReplyBytes;
     private @Nullable Channel channel;
-    private @Nullable Outgoing outgoing;
+    private @Nullable OutputBuffer outgoing;
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
-    private final Memory memory;
-    private final Memory.Account account;
+    private final MemoryBudget memory;
+    private final MemoryBudget.Account account;
 
-    /** The beginning of the reply that arrives, if that is dropped because there is no room for it. */
-    private byte @Nullable [] skipping;
+    /** The first bytes of the reply that is being dropped for lack of memory; otherwise null. */
+    private byte @Nullable [] droppedPrefix;
 
-    private boolean over;
+    private boolean closed;
 
-    private long readAt;
-    private long calls;
+    private long lastReadNanos;
+    private long callCount;
 
-    NodeLink(Listener listener, LoopFlush flush, RedisProtocol protocol, Limits limits, Memory memory) {
+    NodeLink(Listener listener, WriteBatcher flush, RedisProtocol protocol, Limits limits, MemoryBudget memory) {
         this.memory = memory;
         this.listener = listener;
         this.flush = flush;
         this.protocol = protocol;
         this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
-        this.marks = new EndMarks(reader);
-        this.account = memory.open(flush.loop(), this::skip);
+        this.marks = new ScriptReplyGuard(reader);
+        this.account = memory.open(flush.loop(), this::dropReply);
 
-        this.mostBytes = Math.min(limits.frameBytes(), memory.largestReply());
-        this.readAt = flush.loop().ticker().nanoTime();
+        this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
+        this.lastReadNanos = flush.loop().ticker().nanoTime();
     }
 
-    /** Writes a call, and its end mark if it needs one. */
+    /** Writes a call, followed by an end marker if it needs one. */
     void send(Call call) {
-        call.sending();
-        if (outgoing != null && !over) {
-            calls++;
+        call.markSent();
+        if (outgoing != null && !closed) {
+            callCount++;
             outgoing.write(call.frame());
-            if (call.isMarked()) {
-                outgoing.add(marks.mark(calls));
+            if (call.needsEndMarker()) {
+                outgoing.add(marks.createMarker(callCount));
             }
         }
     }
 
-    /**
-     * When what is received now was read, or what was received last, in nanoseconds: once for all replies that came
-     * together. The beginning, if nothing was.
-     */
-    long readAt() {
-        return readAt;
+    /** Returns the time of the last socket read, or the creation time if nothing has been read. */
+    long lastReadNanos() {
+        return lastReadNanos;
     }
 
-    /** Whether the node takes what is written. */
     boolean isWritable() {
         return outgoing == null || outgoing.isWritable();
     }
 
-    /** Whether it has ended. */
-    boolean isOver() {
-        return over;
+    boolean isClosed() {
+        return closed;
     }
 
-    /** Ends it. The listener hears no more. */
+    /** Closes the channel without notifying the listener. */
     void close() {
-        over = true;
+        closed = true;
         if (outgoing != null) {
             outgoing.clear();
         }
@@ -126,150 +119,156 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends it for a reason, and notifies the listener, unless it has ended. */
-    void lose(Cause why) {
-        if (!over) {
+    /** Closes the channel and notifies the listener, unless it is already closed. */
+    void fail(DisconnectReason reason) {
+        if (!closed) {
             close();
-            listener.lost(this, why);
+            listener.onLost(this, reason);
         }
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         channel = context.channel();
-        outgoing = new Outgoing(context.channel(), flush);
+        outgoing = new OutputBuffer(context.channel(), flush);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        begin();
+        start();
     }
 
-    /** The channel is ready for bytes. */
-    void begin() {
-        if (over) {
+    /** Called when the channel is connected and any TLS handshake is complete. */
+    void start() {
+        if (closed) {
             close();
         } else {
-            listener.connected(this);
+            listener.onConnected(this);
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        readAt = flush.loop().ticker().nanoTime();
-        memory.evict();
+        lastReadNanos = flush.loop().ticker().nanoTime();
+        memory.runPendingEvictions();
         ByteBuf arrived = (ByteBuf) message;
-        long growth = Pieces.growth(unread, arrived, aim());
-        if (growth > 0 && !account.tryHold(unread.capacity() + growth)) {
-            skip();
+        long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());
+        if (growth > 0 && !account.trySetUsage(unread.capacity() + growth)) {
+            dropReply();
         }
-        unread = Pieces.join(context.alloc(), unread, arrived, aim());
+        unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
         try {
             for (ByteBuf frame = marks.next(unread); frame != null; frame = marks.next(unread)) {
-                account.hold(0); // from here on its client holds it
-                if (over) {
+                account.setUsage(0); // from now on, the reply is charged to its client
+                if (closed) {
                     frame.release();
-                } else if (skipping != null) {
+                } else if (droppedPrefix != null) {
                     frame.release();
-                    skipped(skipping);
+                    onReplyDropped(droppedPrefix);
                 } else if (reader.isPush()) {
-                    listener.pushed(this, frame);
+                    listener.onPush(this, frame);
                 } else {
-                    listener.received(this, frame);
+                    listener.onReply(this, frame);
                 }
             }
-        } catch (ProtocolException breach) {
-            lose(Cause.of("it broke the protocol: " + breach.getMessage()));
+        } catch (ProtocolException e) {
+            fail(DisconnectReason.of("it violated the protocol: " + e.getMessage()));
         }
-        unread = Pieces.rest(unread);
-        if (skipping != null || reader.expected() > mostBytes) {
-            skip();
+        unread = ReadBuffers.keepUnread(unread);
+        if (droppedPrefix != null || reader.minFrameBytes() > maxReplyBytes) {
+            dropReply();
         }
-        account.hold(unread.capacity());
+        account.setUsage(unread.capacity());
     }
 
-    private int aim() {
-        return skipping != null || unread.readableBytes() < HEAD ? 0 : Pieces.aim(unread, reader.expected(), mostBytes);
+    private int targetCapacity() {
+        return droppedPrefix != null || unread.readableBytes() < DROPPED_PREFIX_BYTES
+                ? 0
+                : ReadBuffers.targetCapacity(unread, reader.minFrameBytes(), maxReplyBytes);
     }
 
-    /** Drops what has arrived of a reply. Its rest is dropped as it comes. */
-    private void skip() {
-        if (!over && unread.readableBytes() >= (skipping == null ? HEAD : 1)) {
-            if (skipping == null) {
-                skipping = ByteBufUtil.getBytes(unread, unread.readerIndex(), HEAD);
+    /** Discards the partial reply, and the rest of it as it arrives. */
+    private void dropReply() {
+        if (!closed && unread.readableBytes() >= (droppedPrefix == null ? DROPPED_PREFIX_BYTES : 1)) {
+            if (droppedPrefix == null) {
+                droppedPrefix = ByteBufUtil.getBytes(unread, unread.readerIndex(), DROPPED_PREFIX_BYTES);
             }
             reader.skip(unread);
-            unread = Pieces.rest(unread);
-            account.hold(unread.capacity());
+            unread = ReadBuffers.keepUnread(unread);
+            account.setUsage(unread.capacity());
         }
     }
 
-    private void skipped(byte[] head) {
-        skipping = null;
+    private void onReplyDropped(byte[] head) {
+        droppedPrefix = null;
         if (reader.isPush()) {
-            listener.pushed(
+            listener.onPush(
                     this,
                     protocol.write(
                             out -> out.push(2).blob(RedisProtocol.DROPPED).blob(head)));
         } else {
-            listener.received(this, protocol.write(out -> out.error(memory.replyRefusal())));
+            listener.onReply(this, protocol.write(out -> out.error(memory.replyTooLargeError())));
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (context.channel().isWritable() && !over) {
-            listener.writable();
+        if (context.channel().isWritable() && !closed) {
+            listener.onWritable();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        lose(new Cause(Cause.Kind.CUT, "it closed the connection"));
+        fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "it closed the connection"));
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
-        account.hold(0);
+        account.setUsage(0);
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-        failed(thrown);
+    public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+        failWithException(error);
     }
 
-    /** Ends it for an exception. */
     @Nullable
-    Void failed(Throwable thrown) {
-        if (thrown instanceof SSLException || thrown.getCause() instanceof SSLException) {
+    Void failWithException(Throwable error) {
+        if (error instanceof SSLException || error.getCause() instanceof SSLException) {
             // In TLS 1.3 the node may refuse the router's certificate, or the lack of it, after the handshake.
-            lose(tlsFailure(thrown instanceof SSLException ? thrown : thrown.getCause()));
+            fail(tlsFailure(error instanceof SSLException ? error : error.getCause()));
         } else {
-            if (thrown instanceof RuntimeException) {
-                LOG.error("a fault of the router in a connection to a node", thrown);
+            if (error instanceof RuntimeException) {
+                LOG.error("unexpected router error on a node connection", error);
             }
-            lose(new Cause(thrown instanceof IOException ? Cause.Kind.CUT : Cause.Kind.OTHER, words(thrown)));
+            fail(new DisconnectReason(
+                    error instanceof IOException ? DisconnectReason.Kind.CLOSED_BY_PEER : DisconnectReason.Kind.OTHER,
+                    describe(error)));
         }
         return null;
     }
 
-    static Cause tlsFailure(@Nullable Throwable cause) {
-        String why = words(cause);
-        boolean refusesOurs = why.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*");
-        return Cause.of("TLS with it failed: " + why
-                + (refusesOurs
-                        ? "; it wants a client certificate that it trusts: set nodes.tls.certificate or --nodes-certificate"
-                        : why.startsWith("No subject alternative")
-                                ? "; if a cluster certifies only the name in cluster://, add verify=seed"
+    static DisconnectReason tlsFailure(@Nullable Throwable cause) {
+        String reason = describe(cause);
+        boolean clientCertificateRejected =
+                reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*");
+        return DisconnectReason.of("TLS with it failed: " + reason
+                + (clientCertificateRejected
+                        ? "; it requires a trusted client certificate: set nodes.tls.certificate or"
+                                + " --nodes-certificate"
+                        : reason.startsWith("No subject alternative")
+                                ? "; if the cluster's certificate has only the host name in cluster://,"
+                                        + " add verify=seed"
                                 : ""));
     }
 
-    /** What went wrong, for people, on one line. */
-    static String words(@Nullable Throwable cause) {
+    /** Returns a one-line description of an exception. */
+    static String describe(@Nullable Throwable cause) {
         String message = cause == null
                 ? "closed"
                 : Objects.requireNonNullElse(
                         cause.getMessage(), cause.getClass().getSimpleName());
-        // The system's own words, which each kind of channel puts others around.
-        String first = message.contains(REFUSED) ? REFUSED : message;
-        return Failure.shown(first);
+        // Each Netty transport wraps this operating system message differently.
+        String normalized = message.contains(REFUSED) ? REFUSED : message;
+        return Failure.sanitize(normalized);
     }
 }

@@ -4,26 +4,25 @@ import dev.clockwise.wire.command.CommandKind;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts what became of the calls of one event loop to one node. Only that loop counts, without a lock or an
- * allocation; any thread may read, and sees each number as it was a moment ago. Numbers only grow. About half a
- * kilobyte.
+ * Monotonic request metrics for one node in one event loop. Only that loop writes them, without locks or allocation;
+ * any thread may read slightly stale values. An instance uses about 500 bytes.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class NodeMeter {
 
-    /** What became of a call. */
+    /** The outcome of a call. */
     public enum Outcome {
         /** The node replied. */
         ANSWERED,
-        /** The node replied by an error. */
+        /** The node replied with an error. */
         ERROR,
-        /** It was never sent, because the node could not be reached. */
+        /** Not sent: the node was unreachable. */
         DOWN,
-        /** It was never sent, because too many calls waited or the node was busy. */
+        /** Not sent: too many calls were queued, or the node was busy. */
         OVERLOADED,
-        /** Its bytes may have left, and there is no reply. */
+        /** Possibly sent, but not answered. */
         UNKNOWN;
 
         private static Outcome of(Failure.Kind kind) {
@@ -35,94 +34,94 @@ public final class NodeMeter {
         }
     }
 
-    /** So many buckets of times have an upper bound. */
+    /** The number of latency buckets, excluding the overflow bucket. */
     public static final int BUCKETS = 20;
 
     /** The first bucket ends at 2^4 microseconds. */
-    private static final int FIRST = 4;
+    private static final int FIRST_BUCKET_SHIFT = 4;
 
     private static final int OUTCOMES = Outcome.values().length;
 
     private final String node;
     private final AtomicLongArray calls = new AtomicLongArray(CommandKind.values().length * OUTCOMES);
-    /** By bucket, the last being that without a bound; then the sum of nanoseconds, bytes sent, bytes received. */
-    private final AtomicLongArray times = new AtomicLongArray(BUCKETS + 1 + 3);
+    /** The latency buckets and the overflow bucket, followed by total nanoseconds, bytes sent and bytes received. */
+    private final AtomicLongArray counters = new AtomicLongArray(BUCKETS + 1 + 3);
 
-    private static final int NANOS = BUCKETS + 1;
-    private static final int SENT = NANOS + 1;
-    private static final int RECEIVED = SENT + 1;
+    private static final int TOTAL_NANOS_INDEX = BUCKETS + 1;
+    private static final int SENT_BYTES_INDEX = TOTAL_NANOS_INDEX + 1;
+    private static final int RECEIVED_BYTES_INDEX = SENT_BYTES_INDEX + 1;
 
     NodeMeter(String node) {
         this.node = node;
     }
 
-    private static void add(AtomicLongArray numbers, int index, long more) {
-        numbers.setOpaque(index, numbers.getPlain(index) + more);
+    private static void add(AtomicLongArray numbers, int index, long delta) {
+        numbers.setOpaque(index, numbers.getPlain(index) + delta);
     }
 
-    void sent(int bytes) {
-        add(times, SENT, bytes);
+    void recordSent(int bytes) {
+        add(counters, SENT_BYTES_INDEX, bytes);
     }
 
-    void answered(CommandKind kind, boolean error, int bytes) {
+    void recordReply(CommandKind kind, boolean error, int bytes) {
         add(calls, index(kind, error ? Outcome.ERROR : Outcome.ANSWERED), 1);
-        add(times, RECEIVED, bytes);
+        add(counters, RECEIVED_BYTES_INDEX, bytes);
     }
 
-    /** The time of a call that was answered, and did not block at the node. */
-    void took(long nanos) {
-        add(times, bucket(nanos), 1);
-        add(times, NANOS, nanos);
+    /** Records the latency of a non-blocking call. */
+    void recordLatency(long nanos) {
+        add(counters, bucket(nanos), 1);
+        add(counters, TOTAL_NANOS_INDEX, nanos);
     }
 
-    void failed(CommandKind kind, Failure.Kind failure) {
+    void recordFailure(CommandKind kind, Failure.Kind failure) {
         add(calls, index(kind, Outcome.of(failure)), 1);
     }
 
-    @SuppressWarnings("EnumOrdinal") // a place in this array, which nobody keeps
+    @SuppressWarnings("EnumOrdinal") // the ordinals are only array indexes and are never stored
     private static int index(CommandKind kind, Outcome outcome) {
         return kind.ordinal() * OUTCOMES + outcome.ordinal();
     }
 
-    /** The first bucket whose bound is not below this time. */
+    /** Returns the bucket for a latency. */
     static int bucket(long nanos) {
-        long micros = (Math.max(1, nanos) - 1) / 1000; // a bound belongs to its bucket
-        int index = Long.SIZE - Long.numberOfLeadingZeros(micros >>> FIRST);
+        long micros = (Math.max(1, nanos) - 1) / 1000; // upper bounds are inclusive
+        int index = Long.SIZE - Long.numberOfLeadingZeros(micros >>> FIRST_BUCKET_SHIFT);
         return Math.min(index, BUCKETS);
     }
 
-    /** The upper bound of a bucket, in microseconds, which belongs to it: 16 for the first, and twice as many for each next. */
+    /** Returns a bucket's inclusive upper bound in microseconds: 16 for the first, doubling for each further bucket. */
     public static long bound(int bucket) {
-        return 1L << (bucket + FIRST);
+        return 1L << (bucket + FIRST_BUCKET_SHIFT);
     }
 
-    /** The id of the node. */
+    /** Returns the node id. */
     public String node() {
         return node;
     }
 
-    /** So many calls of a kind had this outcome. */
+    /** Returns the number of calls with the given kind and outcome. */
     public long calls(CommandKind kind, Outcome outcome) {
         return calls.getOpaque(index(kind, outcome));
     }
 
-    /** So many replies took no longer than this bucket's bound and longer than that of the one before; of {@link #BUCKETS}, those longer than all. */
+    /** Returns the non-cumulative count of a latency bucket. Index {@link #BUCKETS} is the overflow bucket. */
     public long replies(int bucket) {
-        return times.getOpaque(bucket);
+        return counters.getOpaque(bucket);
     }
 
-    /** From when a call was to be sent until its reply was read, in nanoseconds, summed over those replies. */
+    /** Returns the sum of all recorded latencies, each measured from queuing a call to reading its reply. */
     public long nanos() {
-        return times.getOpaque(NANOS);
+        return counters.getOpaque(TOTAL_NANOS_INDEX);
     }
 
-    /** So many bytes of calls were written. */
+    /** Returns the total size of the requests sent. */
     public long sentBytes() {
-        return times.getOpaque(SENT);
+        return counters.getOpaque(SENT_BYTES_INDEX);
     }
 
-    /** So many bytes of replies were read. */
+    /** Returns the total size of the replies received. */
     public long receivedBytes() {
-        return times.getOpaque(RECEIVED);
+        return counters.getOpaque(RECEIVED_BYTES_INDEX);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The meters of one event loop, one for each node of its topology. The loop makes them; any thread may read. */
+/** The request metrics of one event loop, by node. Only that loop updates them; any thread may read them. */
 public final class NodeMeters {
 
     private final Map<String, NodeMeter> meters = new ConcurrentHashMap<>();
@@ -15,12 +15,12 @@ public final class NodeMeters {
         return meters.computeIfAbsent(node, NodeMeter::new);
     }
 
-    /** Forgets the numbers of all nodes but these. */
+    /** Removes the metrics of all nodes except those with the given ids. */
     public void keep(Set<String> nodes) {
         meters.keySet().retainAll(nodes);
     }
 
-    /** The meters, in no order. */
+    /** Returns the metrics of all nodes, in no particular order. */
     public Collection<NodeMeter> all() {
         return Collections.unmodifiableCollection(meters.values());
     }

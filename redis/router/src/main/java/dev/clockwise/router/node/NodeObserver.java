@@ -3,28 +3,28 @@ package dev.clockwise.router.node;
 import dev.clockwise.Node;
 
 /**
- * Hears what happens to a connection. Called in the connection's event loop.
+ * A listener for the events of a node connection. Called in the connection's event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface NodeObserver {
 
-    /** It is connected, and takes calls. */
-    default void connected(Node node) {}
+    /** Called when the connection is ready for calls. */
+    default void onConnected(Node node) {}
 
-    /** The node answers, but runs a script. */
-    default void busy(Node node) {}
+    /** Called when the node replies that it is busy running a script. */
+    default void onBusy(Node node) {}
 
-    /** The node has refused a write as a replica does. */
-    default void readOnly(Node node) {}
+    /** Called when the node rejects a write with READONLY. */
+    default void onReadOnly(Node node) {}
 
-    /** The connection had served, and is given up because the node has stopped answering. */
-    default void silent(Node node) {}
+    /** Called when an established connection is closed because the node stopped responding. */
+    default void onTimeout(Node node) {}
 
-    /** It had served, and broke for this reason. */
-    default void broke(Node node, String why) {}
+    /** Called when an established connection breaks. */
+    default void onConnectionLost(Node node, String reason) {}
 
-    /** It could not be opened, for this reason. */
-    default void refused(Node node, String why) {}
+    /** Called when a connection attempt fails. */
+    default void onConnectFailed(Node node, String reason) {}
 }

@@ -11,18 +11,16 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How connections to nodes are kept.
+ * Options for connections to nodes.
  *
- * @param name what connections are called at the nodes, where {@code CLIENT LIST} shows it: the router, and which of its
- *     incarnations
- * @param connectTimeout after so long a connection that is not there yet is given up
- * @param replyTimeout after so long a call without a reply is given up, and with it the connection
- * @param firstBackoff about so long after the first failure the next connect is tried; from then on twice as long each
- *     time, by chance up to a half less
- * @param longestBackoff but never longer than so
- * @param waiting so many calls may wait for a connection
- * @param limits what a node may ask memory for
- * @param tls how nodes whose address asks for TLS prove who they are; null for by the authorities that Java trusts
+ * @param name the client name prefix shown by {@code CLIENT LIST}, which identifies the router process
+ * @param connectTimeout the timeout for establishing a connection
+ * @param replyTimeout the timeout for a reply; a node that sends nothing for this long is also disconnected
+ * @param firstBackoff the initial reconnect delay. It doubles after each failure, and jitter shortens it by up to half.
+ * @param longestBackoff the maximum reconnect delay
+ * @param waiting the maximum number of requests queued for one connection
+ * @param limits the size limits for replies
+ * @param tls the TLS context for {@code rediss://} nodes, or null to use the JVM's default trust store
  */
 public record NodeOptions(
         String name,
@@ -34,13 +32,16 @@ public record NodeOptions(
         Limits limits,
         @Nullable SslContext tls) {
 
-    /** Which start of the program this is: another than any before it. */
-    private static final String INCARNATION = UUID.randomUUID().toString().substring(0, 8);
+    /** A random id that distinguishes this process from earlier runs. */
+    private static final String PROCESS_ID = UUID.randomUUID().toString().substring(0, 8);
 
-    /** A second to connect, five to reply, from 50 milliseconds to 2 seconds between connects, 16,384 waiting calls. */
-    public static NodeOptions of(String router) {
+    /**
+     * Returns the default options: a 1 s connect timeout, a 5 s reply timeout, reconnect delays from 50 ms to 2 s, and
+     * up to 16,384 queued requests.
+     */
+    public static NodeOptions of(String routerName) {
         return new NodeOptions(
-                router + "/" + INCARNATION,
+                routerName + "/" + PROCESS_ID,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5),
                 Duration.ofMillis(50),
@@ -50,45 +51,45 @@ public record NodeOptions(
                 null);
     }
 
-    /** These with another time for replies. */
+    /** Returns a copy with the given reply timeout. */
     public NodeOptions withReplyTimeout(Duration timeout) {
         return new NodeOptions(name, connectTimeout, timeout, firstBackoff, longestBackoff, waiting, limits, tls);
     }
 
-    /** These with another time for connects. */
+    /** Returns a copy with the given connect timeout. */
     public NodeOptions withConnectTimeout(Duration timeout) {
         return new NodeOptions(name, timeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, tls);
     }
 
-    /** These with another way for nodes to prove who they are, for clients. */
+    /** Returns a copy with the given client-side TLS context. */
     public NodeOptions withTls(SslContext context) {
         return new NodeOptions(
                 name, connectTimeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, context);
     }
 
-    /** Returns {@link #tls}, or else a context with the authorities that Java trusts. */
+    /** Returns {@link #tls}, or a context with the JVM's default trust store if that is null. */
     public SslContext tlsContext() {
-        return tls == null ? ByJava.TLS : tls;
+        return tls == null ? DefaultTlsHolder.TLS : tls;
     }
 
-    /** Made when it is first needed. */
-    private static final class ByJava {
-        static final SslContext TLS = make();
+    /** Initializes the default context lazily. */
+    private static final class DefaultTlsHolder {
+        static final SslContext TLS = create();
 
-        private static SslContext make() {
+        private static SslContext create() {
             try {
                 return SslContextBuilder.forClient()
                         .sslProvider(SslProvider.JDK)
                         .build();
             } catch (SSLException e) {
-                throw new IllegalStateException("Java offers no TLS", e);
+                throw new IllegalStateException("TLS is not available in this JVM", e);
             }
         }
     }
 
-    /** How long to wait after so many failures in a row before the next connect, in nanoseconds. */
+    /** Returns the jittered reconnect delay after the given number of consecutive failures. */
     long backoffNanos(int failures, RandomGenerator random) {
-        long wait = new Backoff(firstBackoff, longestBackoff).delayNanos(failures);
-        return wait - random.nextLong(wait / 2 + 1);
+        long delayNanos = new Backoff(firstBackoff, longestBackoff).delayNanos(failures);
+        return delayNanos - random.nextLong(delayNanos / 2 + 1);
     }
 }

@@ -13,141 +13,139 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a connection that have no reply yet: those that wait to be sent, and those that were sent, each in order and
- * each with a time at which it fails. One that was sent keeps its place then, for its reply may still come, and would be
- * taken for that of the next. Used in one event loop.
+ * Tracks the queued and in-flight calls of a connection, in order, and enforces their deadlines. A sent call that times
+ * out keeps its position, because its late reply would otherwise be attributed to the next call. Confined to one event
+ * loop.
  */
 final class PendingCalls {
 
-    /** Hears of calls whose time is over. */
+    /** Receives timeouts. */
     interface Listener {
 
-        /** This one was not sent, or at least not on the present channel; it is to fail. */
-        void notSentInTime(Call call);
+        /** Called when a call times out before being sent on the current channel. Must fail the call. */
+        void onQueueTimeout(Call call);
 
-        /** This one was sent; it is to fail. */
-        void notAnsweredInTime(Call call);
+        /** Called when a sent call times out. Must fail the call. */
+        void onReplyTimeout(Call call);
 
         /**
-         * Replies are late: the channel is to be given up if the node is silent, or never gets further.
+         * Called while replies are overdue. Should close the channel if the node is unresponsive or is making no
+         * progress.
          *
-         * @param since when the first of them was to be there, in nanoseconds
-         * @return when to ask again, in nanoseconds
+         * @return the time of the next check, in nanoseconds
          */
-        long late(long now, long since, int count);
+        long onRepliesOverdue(long nowNanos, long oldestDeadlineNanos, int count);
     }
 
-    /** A hundred years, in nanoseconds. */
-    private static final long FOREVER = TimeUnit.DAYS.toNanos(36_500);
+    /** One hundred years. */
+    private static final long FOREVER_NANOS = TimeUnit.DAYS.toNanos(36_500);
 
-    /** Calls whose time is over within so long are looked for at once. */
-    private static final long GRAIN = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Lets one timer expire all calls whose deadlines are close together. */
+    private static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
     private final Listener listener;
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private final ArrayDeque<Call> sent = new ArrayDeque<>();
-    /** Calls that were sent before all of those and have failed, whose replies may still come. */
-    private final ArrayDeque<Call> late = new ArrayDeque<>();
+    /** Calls that have timed out but whose replies may still arrive. They precede all calls in {@code sent}. */
+    private final ArrayDeque<Call> timedOut = new ArrayDeque<>();
 
     private @Nullable Future<?> timer;
-    /** When to look whether the node is silent, if replies are late. */
-    private long lookAt;
+    /** When to check the node again while replies are overdue. */
+    private long nextCheckNanos;
 
     PendingCalls(EventLoop loop, Listener listener) {
         this.loop = loop;
         this.listener = listener;
     }
 
-    /** How many there are that have not failed. */
+    /** Returns the number of calls that have not timed out. */
     int size() {
         return waiting.size() + sent.size();
     }
 
-    /** How many wait to be sent. */
+    /** Returns the number of unsent calls. */
     int waiting() {
         return waiting.size();
     }
 
-    /** How many bytes wait to be sent. */
     long waitingBytes() {
         return waitingBytes;
     }
 
-    /** How many were sent and have no reply, whether they have failed or not. */
+    /** Returns the number of sent calls without a reply, including those that timed out. */
     int unanswered() {
-        return late.size() + sent.size();
+        return timedOut.size() + sent.size();
     }
 
-    /** Whether a call has failed whose reply may still come. */
-    boolean hasLate() {
-        return !late.isEmpty();
+    boolean hasTimedOut() {
+        return !timedOut.isEmpty();
     }
 
-    /** Whether a write is on its way and has not failed yet. A blocking command whose client has left does not count. */
-    boolean awaitsWrite() {
-        return sent.stream().anyMatch(call -> !call.isRead() && !(call.blocksNanos() > 0 && call.isAbandoned()));
+    /**
+     * Returns whether a write is in flight and has not timed out. A blocking command of a disconnected client does not
+     * count.
+     */
+    boolean hasWriteInFlight() {
+        return sent.stream().anyMatch(call -> !call.isRead() && !(call.maxBlockNanos() > 0 && call.isAbandoned()));
     }
 
-    /** Whether a call was sent that waits at the node for an element. */
+    /** Returns whether a blocking command is in flight. */
     boolean hasBlocked() {
-        return sent.stream().anyMatch(call -> call.blocksNanos() > 0);
+        return sent.stream().anyMatch(call -> call.maxBlockNanos() > 0);
     }
 
-    /** One more waits, until its deadline at most. */
-    void wait(Call call) {
+    void addWaiting(Call call) {
         waiting.add(call);
         waitingBytes += call.size();
-        watch();
+        scheduleTimer();
     }
 
-    /** One more is sent, and waits for its reply until its deadline, plus the time that it may block. */
-    void sent(Call call) {
-        call.deadline += Math.min(call.blocksNanos(), FOREVER);
+    /** Adds a sent call, and extends its deadline by the time that it may block. */
+    void addSent(Call call) {
+        call.deadlineNanos += Math.min(call.maxBlockNanos(), FOREVER_NANOS);
         sent.add(call);
-        watch();
+        scheduleTimer();
     }
 
-    /** The first that waits, which it then does no more; null if none does. */
+    /** Removes and returns the oldest unsent call, or null. */
     @Nullable
-    Call nextWaiting() {
+    Call pollWaiting() {
         Call next = waiting.poll();
         waitingBytes -= next == null ? 0 : next.size();
         return next;
     }
 
-    /** Those that wait, in order. */
     List<Call> allWaiting() {
         return List.copyOf(waiting);
     }
 
-    /** Takes some of those that wait. The others keep their order. */
-    List<Call> takeWaiting(Predicate<Call> chosen) {
-        List<Call> taken = waiting.stream().filter(chosen).toList();
-        waiting.removeIf(chosen);
+    /** Removes and returns the matching unsent calls. */
+    List<Call> takeWaiting(Predicate<Call> filter) {
+        List<Call> taken = waiting.stream().filter(filter).toList();
+        waiting.removeIf(filter);
         taken.forEach(call -> waitingBytes -= call.size());
         return taken;
     }
 
-    /** The one that the next reply is for, which then has it, and may have failed before; null if none is. */
+    /** Removes and returns the call that the next reply belongs to, which may have timed out; null if there is none. */
     @Nullable
-    Call nextSent() {
-        Call failed = late.poll();
+    Call pollSent() {
+        Call failed = timedOut.poll();
         return failed != null ? failed : sent.poll();
     }
 
     /**
-     * The channel is gone: what may be repeated, and what was not sent, waits for the next one.
-     *
-     * @param failed takes each that may not be repeated
+     * After a disconnect, queues the retryable and unsent calls for the next channel, and passes the others to the
+     * callback.
      */
-    void keep(Consumer<Call> failed) {
+    void requeueRetryable(Consumer<Call> onNotRetryable) {
         List<Call> unsent = new ArrayList<>(waiting);
         List<Call> unanswered = new ArrayList<>(sent);
         waiting.clear();
         sent.clear();
-        late.clear();
+        timedOut.clear();
         // A read must not see a write that its client sent after it.
         IdentityHashMap<@Nullable Object, Call> lastWrite = new IdentityHashMap<>();
         unanswered.stream().filter(call -> !call.isRead()).forEach(call -> lastWrite.put(call.sender(), call));
@@ -157,73 +155,73 @@ final class PendingCalls {
                 waiting.add(call);
                 waitingBytes += call.size();
             } else {
-                failed.accept(call);
+                onNotRetryable.accept(call);
             }
         }
         waiting.addAll(unsent);
     }
 
-    /** The channel is gone, and there will be none soon: all have failed. */
-    void drop(Consumer<Call> wasSent, Consumer<Call> wasNot) {
+    /** Removes all calls, and passes each to the callback that must fail it. */
+    void failAll(Consumer<Call> onSent, Consumer<Call> onUnsent) {
         List<Call> unsent = new ArrayList<>(waiting);
         List<Call> unanswered = new ArrayList<>(sent);
         waiting.clear();
         waitingBytes = 0;
         sent.clear();
-        late.clear();
-        unanswered.forEach(wasSent);
-        unsent.forEach(wasNot);
+        timedOut.clear();
+        unanswered.forEach(onSent);
+        unsent.forEach(onUnsent);
     }
 
-    /** Looks for calls whose time is over, when the first of them may be. */
-    void watch() {
-        if (timer != null || (size() == 0 && late.isEmpty())) {
+    /** Schedules the timer for the earliest deadline, unless it is already scheduled. */
+    void scheduleTimer() {
+        if (timer != null || (size() == 0 && timedOut.isEmpty())) {
             return;
         }
-        long now = loop.ticker().nanoTime();
-        long left = Math.min(left(sent, now), left(waiting, now));
-        if (!late.isEmpty()) {
-            left = Math.min(left, lookAt - now);
+        long nowNanos = loop.ticker().nanoTime();
+        long delayNanos = Math.min(remainingNanos(sent, nowNanos), remainingNanos(waiting, nowNanos));
+        if (!timedOut.isEmpty()) {
+            delayNanos = Math.min(delayNanos, nextCheckNanos - nowNanos);
         }
-        if (left < FOREVER / 2) {
-            timer = loop.schedule(this::timeUp, Math.max(0, left) + GRAIN, TimeUnit.NANOSECONDS);
+        if (delayNanos < FOREVER_NANOS / 2) {
+            timer = loop.schedule(this::onTimer, Math.max(0, delayNanos) + TIMER_SLACK_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
-    /** Looks anew when the first may be over: times have changed. */
-    void watchAnew() {
+    /** Reschedules the timer after the deadlines have changed. */
+    void rescheduleTimer() {
         if (timer != null) {
             timer.cancel(false);
             timer = null;
         }
-        watch();
+        scheduleTimer();
     }
 
-    /** How much time the first of these calls has left. */
-    private static long left(ArrayDeque<Call> calls, long now) {
+    /** Returns the time until the first call's deadline. */
+    private static long remainingNanos(ArrayDeque<Call> calls, long nowNanos) {
         Call first = calls.peek();
-        return first == null ? FOREVER : first.deadline - now;
+        return first == null ? FOREVER_NANOS : first.deadlineNanos - nowNanos;
     }
 
-    private void timeUp() {
+    private void onTimer() {
         timer = null;
         BackgroundTasks.runGuarded(this::expireCalls);
-        watch();
+        scheduleTimer();
     }
 
     private void expireCalls() {
-        long now = loop.ticker().nanoTime();
-        while (left(waiting, now) <= 0) {
-            listener.notSentInTime(Objects.requireNonNull(nextWaiting()));
+        long nowNanos = loop.ticker().nanoTime();
+        while (remainingNanos(waiting, nowNanos) <= 0) {
+            listener.onQueueTimeout(Objects.requireNonNull(pollWaiting()));
         }
-        while (left(sent, now) <= 0) {
+        while (remainingNanos(sent, nowNanos) <= 0) {
             Call call = sent.remove();
-            late.add(call);
-            listener.notAnsweredInTime(call);
+            timedOut.add(call);
+            listener.onReplyTimeout(call);
         }
-        Call first = late.peek();
+        Call first = timedOut.peek();
         if (first != null) {
-            lookAt = listener.late(now, first.deadline, late.size());
+            nextCheckNanos = listener.onRepliesOverdue(nowNanos, first.deadlineNanos, timedOut.size());
         }
     }
 }

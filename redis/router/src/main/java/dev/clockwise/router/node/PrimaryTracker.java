@@ -11,16 +11,16 @@ import java.util.concurrent.CompletableFuture;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface PrimaryTracker {
 
-    /** A connection to the primary. It is called in its own event loop. */
-    interface Follower {
-        /** Calls must wait, or may go on. */
-        void hold(boolean held);
+    /** A connection to the primary. Its methods are called in its own event loop. */
+    interface FailoverListener {
+        /** Pauses or resumes sending during a failover. */
+        void setPaused(boolean paused);
 
-        /** Another server is the primary now. A hold has ended. */
-        void switched();
+        /** Called when another server has become the primary. This also ends a pause. */
+        void onPrimaryChanged();
     }
 
-    /** Where the primary listens. */
+    /** The address of a primary. */
     record Server(String host, int port) {
         @Override
         public String toString() {
@@ -32,8 +32,8 @@ public interface PrimaryTracker {
     CompletableFuture<Server> primary();
 
     /** Registers a connection and its event loop. Returns whether its calls must wait for a failover. */
-    boolean join(Follower follower, EventLoop loop);
+    boolean register(FailoverListener listener, EventLoop loop);
 
     /** Unregisters a connection. */
-    void leave(Follower follower);
+    void unregister(FailoverListener listener);
 }

@@ -3,7 +3,7 @@ package dev.clockwise.router.node;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Hears what a node sends that is no reply. Used in the connection's event loop.
+ * A listener for RESP3 push messages. Called in the connection's event loop.
  *
  * @hidden internal
  */
@@ -11,12 +11,13 @@ import io.netty.buffer.ByteBuf;
 public interface PushListener {
 
     /**
-     * A message has arrived.
+     * Handles a push message.
      *
-     * @return whether it answers the oldest call, as that of SUBSCRIBE does, which then owns it; else this owned it
+     * @return true if the message is the reply to the oldest call, as for SUBSCRIBE, which then owns the buffer; false
+     *     if this listener has taken ownership
      */
-    boolean pushed(ByteBuf message);
+    boolean onPush(ByteBuf message);
 
-    /** The connection has ended for this reason, after its calls. Called once. */
-    void over(String why);
+    /** Called once when the connection closes, after its calls have failed. */
+    void onClosed(String reason);
 }

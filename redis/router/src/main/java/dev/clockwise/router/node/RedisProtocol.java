@@ -7,43 +7,47 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * What a connection speaks.
+ * The protocol and handshake that a connection uses.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public enum RedisProtocol {
-    /** Version 2 of RESP. The router uses it for its own calls too. */
+    /** RESP2, which the router also uses for internal commands. */
     RESP2,
-    /** Version 3 of RESP. */
+    /** RESP3. */
     RESP3,
-    /** Version 2 with a login only. It reaches a node that is busy or fenced, so it must never read or change a key. */
+    /**
+     * RESP2 with no handshake beyond authentication. It works on a busy or fenced node, so it must never access keys.
+     */
     CONTROL;
 
-    /** The first word of the message that stands for a dropped one. The second is the beginning of that one. */
+    /**
+     * The type of the placeholder for a dropped push message. Its second element holds the dropped message's first
+     * bytes.
+     */
     public static final String DROPPED = "dropped";
 
     private static final String READ_ONLY = "-READONLY You can't write against a read only replica";
 
-    /** The version of RESP. */
+    /** Returns the RESP version. */
     public int version() {
         return this == RESP3 ? RespWriter.RESP3 : RespWriter.RESP2;
     }
 
-    /** Values as bytes of this version, which the caller owns. */
+    /** Encodes values into a new buffer, which the caller must release. */
     public ByteBuf write(Consumer<RespWriter> values) {
         ByteBuf out = ByteBufAllocator.DEFAULT.ioBuffer(128);
         values.accept(new RespWriter(out, version()));
         return out;
     }
 
-    /** Whether a reply is an error. */
     public static boolean isError(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());
         return type == '-' || type == '!';
     }
 
-    /** Whether a reply is the error with which a replica refuses a write. */
+    /** Returns whether a reply is a replica's READONLY error. */
     static boolean isReadOnly(ByteBuf reply) {
         int start = reply.readerIndex();
         return reply.getByte(start) == '-'
@@ -51,8 +55,8 @@ public enum RedisProtocol {
                         .equals(READ_ONLY);
     }
 
-    /** Whether a reply is nil, in either protocol. */
-    public static boolean isNothing(ByteBuf reply) {
+    /** Returns whether a reply is nil, in either protocol. */
+    public static boolean isNil(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());
         return type == '_' || ((type == '*' || type == '$') && reply.getByte(reply.readerIndex() + 1) == '-');
     }

@@ -12,38 +12,39 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary that Sentinels watch: {@code redis-sentinel://USER:PASSWORD@HOST:PORT,HOST:PORT/NAME}. The login is that of the
- * Redis servers. The options {@code sentinel-user} and {@code sentinel-password} give that of the Sentinels. Immutable.
+ * The address of a primary that Sentinels monitor: {@code redis-sentinel://USER:PASSWORD@HOST:PORT,HOST:PORT/NAME}. The
+ * credentials are for the Redis servers; the options {@code sentinel-user} and {@code sentinel-password} are for the
+ * Sentinels. Immutable.
  *
- * @param sentinels sorted, each with its login
- * @param name what they call the primary
+ * @param sentinels the Sentinels with their credentials, sorted
+ * @param name the primary's name in the Sentinel configuration
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record SentinelAddress(List<NodeAddress> sentinels, String name) {
 
     private static final int SENTINEL_PORT = 26_379;
-    private static final int MOST = 16;
+    private static final int MAX_SENTINELS = 16;
     private static final Pattern SCHEME = Pattern.compile("(?i)(rediss?)-sentinel://");
     private static final Pattern PARTS = Pattern.compile(
             "(?<login>[^/?#]*@)?(?<hosts>[^/?#@]+)/(?<name>[\\w.:-]{1,200})(?:\\?(?<options>[^#@\\s]*))?");
     private static final Pattern OPTION = Pattern.compile("sentinel-(user|password)=([^/?]+)");
 
-    /** The address of a node with such a text; null if it has another scheme. */
-    static @Nullable NodeAddress read(Node node, String text) {
+    /** Parses a Sentinel address, or returns null if the text has another scheme. */
+    static @Nullable NodeAddress parse(Node node, String text) {
         Matcher scheme = SCHEME.matcher(text);
         if (!scheme.lookingAt()) {
             return null;
         }
         Matcher parts = PARTS.matcher(text.substring(scheme.end()));
         if (!parts.matches() || node.address() == null) {
-            throw refused(
+            throw invalidAddress(
                     node,
-                    "write redis-sentinel://HOST:PORT,HOST:PORT/NAME as its address; " + NodeAddress.ENCODE_LOGIN);
+                    "write redis-sentinel://HOST:PORT,HOST:PORT/NAME as its address; " + NodeAddress.ENCODING_HINT);
         }
         String[] hosts = parts.group("hosts").split(",", -1);
-        if (hosts.length > MOST) {
-            throw refused(node, "name at most " + MOST + " Sentinels (was " + hosts.length + ")");
+        if (hosts.length > MAX_SENTINELS) {
+            throw invalidAddress(node, "name at most " + MAX_SENTINELS + " Sentinels (was " + hosts.length + ")");
         }
         String prefix = scheme.group(1) + "://";
         String login = sentinelLogin(node, parts.group("options"));
@@ -69,23 +70,24 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
         for (String text : options == null ? new String[0] : options.split("&", -1)) {
             Matcher option = OPTION.matcher(text);
             if (!option.matches()) {
-                throw refused(node, "its only options are sentinel-password and sentinel-user; write & in them as %26");
+                throw invalidAddress(
+                        node, "its only options are sentinel-password and sentinel-user; write & in them as %26");
             }
             login.put(option.group(1), option.group(2));
         }
         if (!login.isEmpty() && !login.containsKey("password")) {
-            throw refused(node, "add sentinel-password to sentinel-user");
+            throw invalidAddress(node, "add sentinel-password to sentinel-user");
         }
         return login.isEmpty() ? "" : login.getOrDefault("user", "") + ":" + login.get("password") + "@";
     }
 
-    private static IllegalArgumentException refused(Node node, String remedy) {
-        String whose = node.address() == null ? "a node without an address" : "node " + node.quotedId();
+    private static IllegalArgumentException invalidAddress(Node node, String remedy) {
+        String subject = node.address() == null ? "a node without an address" : "node " + node.quotedId();
         return new IllegalArgumentException(
-                "the Sentinels of " + whose + " cannot be read: " + remedy + "; nothing was changed");
+                "the Sentinels of " + subject + " cannot be read: " + remedy + "; nothing was changed");
     }
 
-    /** The Sentinels and the name, without secrets. */
+    /** Returns the Sentinels and the primary's name, without credentials. */
     @Override
     public String toString() {
         return sentinels.stream().map(NodeAddress::toString).collect(Collectors.joining(",", "", "/" + name));

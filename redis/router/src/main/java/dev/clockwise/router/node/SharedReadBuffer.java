@@ -1,23 +1,23 @@
 package dev.clockwise.router.node;
 
-import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * Lets all plain sockets of an event loop read into one buffer. Small frames are copied out of it, so it is nearly always free
- * again. If somebody keeps it, the loop takes a new one. Thread-safe.
+ * Lets all non-TLS sockets of an event loop read into one buffer. Small frames are copied out, so the buffer can almost
+ * always be reused. If it is still referenced, the loop allocates a new one. Thread-safe.
  */
 final class SharedReadBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     static final SharedReadBuffer ALLOCATOR = new SharedReadBuffer();
 
-    private static final int READS_IN_A_ROW = 16;
+    private static final int MAX_MESSAGES_PER_READ = 16;
     private static final FastThreadLocal<ByteBuf> BUFFER = new FastThreadLocal<>() {
         @Override
         protected ByteBuf initialValue() {
-            return ByteBufAllocator.DEFAULT.directBuffer(Pieces.READ, Pieces.READ);
+            return ByteBufAllocator.DEFAULT.directBuffer(ReadBuffers.MAX_READ_BYTES, ReadBuffers.MAX_READ_BYTES);
         }
 
         @Override
@@ -27,7 +27,7 @@ final class SharedReadBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     };
 
     private SharedReadBuffer() {
-        super(READS_IN_A_ROW);
+        super(MAX_MESSAGES_PER_READ);
     }
 
     @Override
@@ -43,7 +43,7 @@ final class SharedReadBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
 
             @Override
             public int guess() {
-                return Pieces.READ;
+                return ReadBuffers.MAX_READ_BYTES;
             }
         };
     }

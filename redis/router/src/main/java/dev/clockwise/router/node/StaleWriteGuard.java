@@ -5,97 +5,110 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the calls of a connection wait until the {@link DoubtfulConnections} of its server are dead. Used in one event loop. */
+/**
+ * Pauses a connection until the {@link InDoubtConnections} to its server are dead, so that a delayed write cannot
+ * overwrite a newer one. Confined to one event loop.
+ */
 final class StaleWriteGuard {
     private final Node node;
     private final Dialer dialer;
     private final RedisProtocol protocol;
     private final boolean exclusive;
-    /** Those of the server that the last channel has reached. */
-    private DoubtfulConnections doubtful;
-    /** Of the present channel. */
+    /** The in-doubt connections of the most recently connected server. */
+    private InDoubtConnections inDoubt;
+    /** The identity of the current channel. */
     private @Nullable ConnectionId id;
-    /** The channel that waits for a round of the killer. */
-    private @Nullable NodeLink waiting;
+    /** The channel that is waiting for the kills to finish. */
+    private @Nullable NodeLink waitingLink;
 
     StaleWriteGuard(Node node, Dialer dialer, RedisProtocol protocol, boolean exclusive) {
         this.node = node;
         this.dialer = dialer;
         this.protocol = protocol;
         this.exclusive = exclusive;
-        this.doubtful = dialer.doubtful(NodeAddress.of(node), Handshake.UNKNOWN_RUN);
+        this.inDoubt = dialer.inDoubtConnections(NodeAddress.of(node), Handshake.UNKNOWN_RUN_ID);
     }
 
-    void accepted(Handshake handshake) {
-        doubtful = dialer.doubtful(handshake.address(), handshake.runId());
+    void onHandshakeAccepted(Handshake handshake) {
+        inDoubt = dialer.inDoubtConnections(handshake.address(), handshake.runId());
         id = handshake.id();
     }
 
-    void channelEnded() {
+    void onChannelClosed() {
         id = null;
     }
 
-    /** A write may still arrive over the present channel, though its client hears of a failure. */
-    void doubt() {
-        doubtful.add(id);
+    /** Records that a write which is being reported as failed may still arrive over the current channel. */
+    void markInDoubt() {
+        inDoubt.add(id);
     }
 
-    /** All late replies of the present channel have arrived. */
-    void caughtUp() {
+    /** Records that all late replies on the current channel have arrived. */
+    void clearInDoubt() {
         if (id != null) {
-            doubtful.remove(id);
+            inDoubt.remove(id);
         }
     }
 
     boolean isWaiting() {
-        return waiting != null && !waiting.isOver();
+        return waitingLink != null && !waitingLink.isClosed();
     }
 
     boolean mustWait() {
-        return isWaiting() || (doubtful.holdUp(id) && protocol != RedisProtocol.CONTROL);
+        return isWaiting() || (inDoubt.blocks(id) && protocol != RedisProtocol.CONTROL);
     }
 
-    /** Ends the doubtful connections, unless that has begun. If the channel still lives then, {@code then} gets the problem or null. */
-    void killOthers(NodeLink link, Consumer<Call> sendAhead, Consumer<@Nullable Cause> then) {
+    /**
+     * Kills the in-doubt connections, unless that is in progress. If the channel is still open afterward, the callback
+     * receives the failure or null.
+     */
+    void killOthers(NodeLink link, Consumer<Call> sendAhead, Consumer<@Nullable DisconnectReason> callback) {
         if (!isWaiting()) {
-            waiting = link;
+            waitingLink = link;
             CompletableFuture<?> unused = dialer.killer()
-                    .round(node, doubtful)
-                    .thenAccept(problem -> afterRound(link, sendAhead, then, problem));
+                    .killAll(node, inDoubt)
+                    .thenAccept(error -> afterKillAttempt(link, sendAhead, callback, error));
         }
     }
 
-    /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
-    private void afterRound(
-            NodeLink link, Consumer<Call> sendAhead, Consumer<@Nullable Cause> then, @Nullable Cause problem) {
-        ConnectionId other = doubtful.first(2).stream()
-                .filter(each -> !each.equals(id))
+    /**
+     * Falls back to sending the kills over this shared connection, because a node at {@code maxclients} rejects new
+     * connections.
+     */
+    private void afterKillAttempt(
+            NodeLink link,
+            Consumer<Call> sendAhead,
+            Consumer<@Nullable DisconnectReason> callback,
+            @Nullable DisconnectReason error) {
+        ConnectionId other = inDoubt.first(2).stream()
+                .filter(candidate -> !candidate.equals(id))
                 .findFirst()
                 .orElse(null);
-        if (problem == null
-                || problem.kind() == Cause.Kind.SILENT
-                || problem.kind() == Cause.Kind.BUSY
+        if (error == null
+                || error.kind() == DisconnectReason.Kind.TIMEOUT
+                || error.kind() == DisconnectReason.Kind.BUSY
                 || exclusive
-                || link.isOver()) {
-            finish(link, then, problem);
+                || link.isClosed()) {
+            finish(link, callback, error);
         } else if (other == null) {
-            finish(link, then, null);
+            finish(link, callback, null);
         } else {
-            sendAhead.accept(Killer.call(other, dead -> {
+            sendAhead.accept(ConnectionKiller.killCall(other, dead -> {
                 if (dead) {
-                    doubtful.remove(other);
-                    afterRound(link, sendAhead, then, problem);
+                    inDoubt.remove(other);
+                    afterKillAttempt(link, sendAhead, callback, error);
                 } else {
-                    finish(link, then, problem);
+                    finish(link, callback, error);
                 }
             }));
         }
     }
 
-    private void finish(NodeLink link, Consumer<@Nullable Cause> then, @Nullable Cause problem) {
-        if (!link.isOver()) {
-            waiting = null;
-            then.accept(problem);
+    private void finish(
+            NodeLink link, Consumer<@Nullable DisconnectReason> callback, @Nullable DisconnectReason error) {
+        if (!link.isClosed()) {
+            waitingLink = null;
+            callback.accept(error);
         }
     }
 }

@@ -1,10 +1,11 @@
 /**
- * One connection to one node. Begin at {@code NodeConnection}; its state machine is {@code Connector}. The {@code Dialer} opens a
- * {@code NodeLink}, the {@code Handshake} accepts or refuses it, and the {@code CallQueue} gives each {@code Call} its reply.
+ * Connections to a single node. {@code NodeConnection} is the entry point and {@code Connector} its state machine. The
+ * {@code Dialer} opens a {@code NodeLink}, the {@code Handshake} validates it, and the {@code CallQueue} matches each
+ * {@code Call} with its reply.
  *
- * <p>A write without a reply puts its channel among the {@code DoubtfulConnections}. New calls wait until the
- * {@code Killer} has ended it. {@code Memory} and {@code Descriptors} bound what clients may take. Time and the network
- * come from the {@code Environment}.
+ * <p>An unanswered write adds its channel to {@code InDoubtConnections}, and new calls wait until
+ * {@code ConnectionKiller} has killed it. {@code MemoryBudget} and {@code DescriptorBudget} limit client resources.
+ * {@code Environment} provides time and the network.
  */
 @NullMarked
 package dev.clockwise.router.node;

@@ -2,14 +2,14 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.catalog.ScriptPolicy;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.cluster.routing.ClusterBackend;
-import dev.clockwise.router.cluster.routing.SlotPlanner;
+import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.NearCache;
-import dev.clockwise.router.hot.NearReads;
+import dev.clockwise.router.hot.NearCacheReader;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.routing.ReplicaPlanner;
@@ -18,7 +18,7 @@ import dev.clockwise.router.replication.routing.ReplicatedScriptPolicy;
 import dev.clockwise.router.replication.routing.ReplicatedScripts;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class BackendSelector {
     private final KeyPolicy policy;
     private final ScriptCatalog wrappedScripts = new ScriptCatalog();
-    private final Scripts scripts;
+    private final ScriptRegistry scripts;
 
     BackendSelector(Fleet fleet, KeyPolicy policy) {
         this.policy = policy;
         FleetLoop control = fleet.controlLoop();
-        this.scripts = new Scripts(control, fleet.table(), this::scriptPolicy);
+        this.scripts = new ScriptRegistry(control, fleet.table(), this::scriptPolicy);
         control.watch(scripts);
-        control.loop().execute(scripts::start);
+        control.eventLoop().execute(scripts::start);
     }
 
     private enum Mode {
@@ -63,13 +63,13 @@ final class BackendSelector {
             FleetLoop loop, MultiKeyRule rule, Replicator replicator, @Nullable NearCache cache) {
         ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
         Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
-            case STANDALONE -> new StandaloneBackend(loop, new Planner(loop, table, policy, rule), scripts);
+            case STANDALONE -> new StandaloneBackend(loop, new RoutePlanner(loop, table, policy, rule), scripts);
             case REPLICATED ->
                 new ReplicatedBackend(
                         loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicator, replicatedScripts);
-            case CLUSTER -> new ClusterBackend(loop, new SlotPlanner(loop, table, policy, rule), scripts);
+            case CLUSTER -> new ClusterBackend(loop, new ClusterPlanner(loop, table, policy, rule), scripts);
         };
-        return new LatestBackend(cache == null ? factory : factory.andThen(new NearReads(loop, cache)::wrap));
+        return new LatestBackend(cache == null ? factory : factory.andThen(new NearCacheReader(loop, cache)::wrap));
     }
 
     /** Reuses a backend until the table changes. */

@@ -1,11 +1,11 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.catalog.LearnedCommands;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
-import dev.clockwise.router.command.SharedParts;
-import dev.clockwise.router.command.session.Clients;
+import dev.clockwise.router.command.SharedCommandState;
+import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
@@ -16,94 +16,95 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.ReplicationSupervisor;
 import dev.clockwise.router.replication.Replicator;
-import dev.clockwise.router.replication.Supervisor;
 import dev.clockwise.router.replication.routing.ReplicaPolicy;
-import dev.clockwise.router.route.FailoverPolicy;
-import dev.clockwise.router.route.Holds;
+import dev.clockwise.router.route.HoldPolicy;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.ReroutePolicy;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.TrackingGuard;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a router together: the fleet, the key policy, and what its event loops share. Thread-safe. */
+/** Assembles a router from the fleet, the key policies, and the state that its event loops share. Thread-safe. */
 public final class RedisRouter implements AutoCloseable {
     private final KeyPolicy policy;
     private final Fleet fleet;
-    private final LearnedCommands learned;
+    private final CommandDiscovery discovery;
 
-    private final Clients clients = new Clients();
+    private final ClientRegistry clients = new ClientRegistry();
     private final ReplicationMeter replication = new ReplicationMeter();
     private final BackendSelector backends;
-    private final Supervisor supervisor;
+    private final ReplicationSupervisor supervisor;
     private final @Nullable NearCache nearCache;
-    private final SharedParts shared;
+    private final SharedCommandState shared;
 
     /**
-     * Starts a router. The source and the environment stay the caller's.
+     * Starts a router. The caller remains responsible for closing the source and the environment.
      *
-     * @param standInLife how long a key that is written at a stand-in lives there at most
+     * @param fallbackTtl the maximum time to live of a key written to a fallback node
      * @throws IllegalArgumentException if a node of the topology has no address
      */
-    public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration standInLife) {
-        this(source, environment, options, standInLife, KeySamples.NONE, null);
+    public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration fallbackTtl) {
+        this(source, environment, options, fallbackTtl, KeySamples.NONE, null);
     }
 
     /**
-     * The same for a router that looks after hot keys.
+     * Starts a router with hot key support.
      *
-     * @param samples gets about every 64th command's key
-     * @param near null for no near cache. It caches the keys that {@link NearCache#keep} gives it
+     * @param samples receives the keys of about one in 64 commands
+     * @param nearCacheOptions null to disable the near cache, whose keys are set with {@link NearCache#setKeys}
      */
     public RedisRouter(
             TopologySource source,
             Environment environment,
             FleetOptions options,
-            Duration standInLife,
+            Duration fallbackTtl,
             KeySamples samples,
-            @Nullable NearCacheOptions near) {
-        FailoverPolicy standIns =
-                new FailoverPolicy(standInLife, environment.loops().get(0).ticker());
-        policy = new Holds(new ReplicaPolicy(options.replication(), standIns));
-        fleet = Fleet.start(source, environment, options, standIns, Incarnation::check);
-        FleetLoop first = fleet.controlLoop();
-        learned = LearnedCommands.learning(first);
+            @Nullable NearCacheOptions nearCacheOptions) {
+        ReroutePolicy reroutePolicy =
+                new ReroutePolicy(fallbackTtl, environment.loops().get(0).ticker());
+        policy = new HoldPolicy(new ReplicaPolicy(options.replication(), reroutePolicy));
+        fleet = Fleet.start(source, environment, options, reroutePolicy, Incarnation::check);
+        FleetLoop controlLoop = fleet.controlLoop();
+        discovery = CommandDiscovery.start(controlLoop);
         backends = new BackendSelector(fleet, policy);
-        first.watch(standIns.watcherOfMoves(first, fleet.table()));
-        TrackingGuard guard = new TrackingGuard(first);
-        first.watch(guard);
-        first.loop().execute(() -> guard.changed(first.table()));
-        supervisor = new Supervisor(fleet, source, replication);
-        first.watch(supervisor);
-        first.loop().execute(() -> supervisor.changed(first.table()));
-        NearCache cache = near == null ? null : new NearCache(first, fleet.table(), policy, near);
+        controlLoop.watch(reroutePolicy.moveWatcher(controlLoop, fleet.table()));
+        TrackingGuard guard = new TrackingGuard(controlLoop);
+        controlLoop.watch(guard);
+        controlLoop.eventLoop().execute(() -> guard.onTableChanged(controlLoop.table()));
+        supervisor = new ReplicationSupervisor(fleet, source, replication);
+        controlLoop.watch(supervisor);
+        controlLoop.eventLoop().execute(() -> supervisor.onTableChanged(controlLoop.table()));
+        NearCache cache =
+                nearCacheOptions == null ? null : new NearCache(controlLoop, fleet.table(), policy, nearCacheOptions);
         if (cache != null) {
-            first.watch(cache);
-            first.loop().execute(() -> cache.changed(first.table()));
+            controlLoop.watch(cache);
+            controlLoop.eventLoop().execute(() -> cache.onTableChanged(controlLoop.table()));
         }
         nearCache = cache;
-        shared = new SharedParts(learned, clients, fleet.waits(), samples);
+        shared = new SharedCommandState(discovery, clients, fleet.waits(), samples);
     }
 
-    /** Makes the part that serves the clients of one event loop. */
-    public RedisCommands commands(FleetLoop loop, Admission admission) {
-        Replicator replicator = new Replicator(loop, replication, supervisor::readStore);
-        MultiKeyRule rule = admission.compatibility().together();
-        return new RedisCommands(loop, backends.forLoop(loop, rule, replicator, nearCache), admission, shared);
+    /** Creates the command handler for one event loop's clients. */
+    public RedisCommands commands(FleetLoop loop, ClientPolicy clientPolicy) {
+        Replicator replicator = new Replicator(loop, replication, supervisor::refreshTopology);
+        MultiKeyRule rule = clientPolicy.compatibility().multiKeyRule();
+        return new RedisCommands(loop, backends.forLoop(loop, rule, replicator, nearCache), clientPolicy, shared);
     }
 
-    /** Its near cache; null if it has none. */
+    /** Returns the near cache, or null if it is disabled. */
     public @Nullable NearCache nearCache() {
         return nearCache;
     }
 
-    /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */
+    /** Returns the node that serves reads of a key under a table, or {@link Node#NONE}. */
     public Node server(RoutingTable table, byte[] key) {
-        return Planner.server(table, policy, key, KeyPolicy.Use.READ);
+        return RoutePlanner.servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
     /** Returns the policy that routes each key. */
@@ -111,23 +112,21 @@ public final class RedisRouter implements AutoCloseable {
         return policy;
     }
 
-    /** The commands that are known now. */
+    /** Returns the current command table. */
     public CommandTable knownCommands() {
-        return learned.table();
+        return discovery.table();
     }
 
-    /** Its nodes. */
     public Fleet fleet() {
         return fleet;
     }
 
-    /** What its replication has done. */
+    /** Returns the replication metrics. */
     public ReplicationMeter replication() {
         return replication;
     }
 
-    /** Its clients. */
-    public Clients clients() {
+    public ClientRegistry clients() {
         return clients;
     }
 

@@ -4,8 +4,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -14,23 +14,26 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restores the replication state of servers that have evicted both it and its backup (K17). It sets a marker at each, then
- * publishes a new version, and restores the state under that. So no copy that was in flight can arrive. Used in one event loop.
+ * Restores the replication state on servers that have evicted both the state and its backup (rule K17). Sets a marker
+ * on each server, publishes a new topology version, and restores the state under that version, which fences off copies
+ * that are still in flight. Confined to one event loop.
  */
 final class EvictionRepair {
     private final FleetLoop loop;
-    private final Proposals proposals;
+    private final MembershipPublisher publisher;
     private final Map<Holder, byte[]> markers = new LinkedHashMap<>();
 
-    EvictionRepair(FleetLoop loop, Proposals proposals) {
+    EvictionRepair(FleetLoop loop, MembershipPublisher publisher) {
         this.loop = loop;
-        this.proposals = proposals;
+        this.publisher = publisher;
     }
 
-    /** Begins the repair of a server. If a step fails, the next poll begins it again. */
-    void start(Membership under, Holder holder) {
-        byte[] wanted = Words.word(HexFormat.of().toHexDigits(loop.random().nextLong()));
-        CompletableFuture<?> unused = NodeScript.call(link(holder), "mark", under, holder, List.of(wanted))
+    /** Starts repairing a server. If a step fails, the next poll starts over. */
+    void start(Membership membership, Holder holder) {
+        byte[] newMarker = RespConversions.toArgument(
+                HexFormat.of().toHexDigits(loop.random().nextLong()));
+        CompletableFuture<?> unused = ReplicationScript.call(
+                        clientFor(holder), "mark", membership, holder, List.of(newMarker))
                 .thenAccept(reply -> {
                     // Any other reply means that another router has restored the state meanwhile.
                     if (reply instanceof Value.Text marker) {
@@ -39,24 +42,24 @@ final class EvictionRepair {
                 });
     }
 
-    void check(Membership under) {
+    void check(Membership membership) {
         Map<Holder, byte[]> marked = new LinkedHashMap<>(markers);
         markers.clear();
-        marked.keySet().retainAll(under.holders());
+        marked.keySet().retainAll(membership.holders());
         if (!marked.isEmpty()) {
-            String names =
-                    Wording.list(marked.keySet().stream().map(Holder::toString).toList(), 3);
-            proposals.propose(under, under.section(), names + " evicted the state of replication", () -> {
-                Membership published = under.withVersion(under.version() + 1);
+            String names = Formatting.list(
+                    marked.keySet().stream().map(Holder::toString).toList(), 3);
+            publisher.propose(membership, membership.section(), names + " evicted the replication state", () -> {
+                Membership published = membership.withVersion(membership.version() + 1);
                 marked.forEach((holder, marker) -> {
                     CompletableFuture<?> unused =
-                            NodeScript.call(link(holder), "restore", published, holder, List.of(marker));
+                            ReplicationScript.call(clientFor(holder), "restore", published, holder, List.of(marker));
                 });
             });
         }
     }
 
-    private NodeClient link(Holder holder) {
-        return NodeClient.over(loop.to(holder.node()));
+    private NodeClient clientFor(Holder holder) {
+        return NodeClient.over(loop.connectionTo(holder.node()));
     }
 }

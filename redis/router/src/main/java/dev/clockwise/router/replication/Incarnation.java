@@ -4,12 +4,12 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.Role;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,100 +18,106 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * K1: the name of a server's data. It begins with a mark of the server's run id, and is kept at the server. So a restart
- * ends it, even with data from disk, and so does a flush.
+ * Identifies one continuous lifetime of a server's data. The name starts with a hash of the server's run id and is
+ * stored on the server, so both a restart (even with persistence) and a flush invalidate it. A server is used only
+ * while its incarnation matches the topology document (rule K1).
  *
- * @param name as the document has it
- * @param previous the one that the server had when it got this one, from its disk; empty if it had none
- * @param dumpFormat the version of its {@code DUMP} format. Release 1.0 copies only between equal formats
+ * @param name the incarnation as recorded in the topology document
+ * @param previous the incarnation that the server had loaded from disk, or an empty string
+ * @param dumpFormat the server's {@code DUMP} format version; release 1.0 copies only between equal formats
  */
 public record Incarnation(String name, String previous, int dumpFormat) {
 
     /** A payload of DUMP ends with two bytes of version and eight of checksum. */
-    private static final int DUMP_FOOTER = 10;
+    private static final int DUMP_FOOTER_BYTES = 10;
 
     /**
-     * Returns the incarnation of a server, which gets a new one if it has none of its present run. The link must not reconnect.
+     * Returns a server's incarnation, assigning a new one if it has none for its current run id. The client must not
+     * reconnect.
      *
-     * @param published the server's incarnation in the document; empty if there is none. Eviction does not end it
+     * @param published the incarnation in the topology document, or an empty string; it stays valid after eviction
      */
-    public static CompletableFuture<Incarnation> claim(NodeClient link, String published, RandomGenerator random) {
+    public static CompletableFuture<Incarnation> claim(NodeClient client, String published, RandomGenerator random) {
         String suffix = HexFormat.of().toHexDigits(random.nextInt());
-        return runId(link)
-                .thenCompose(run -> NodeScript.claim(link, mark(run) + "-" + suffix, published))
+        return runId(client)
+                .thenCompose(runId -> ReplicationScript.claim(client, runIdHash(runId) + "-" + suffix, published))
                 .thenCompose(reply -> {
                     List<Value> names = ((Value.Values) reply).values();
-                    return dumpFormat(link)
+                    return dumpFormat(client)
                             .thenApply(format -> new Incarnation(
                                     names.get(0).toString(), names.get(1).toString(), format));
                 });
     }
 
-    /** The {@link #dumpFormat} of a server that has an incarnation. */
-    static CompletableFuture<Integer> dumpFormat(NodeClient link) {
-        return link.ask("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
+    /** Returns the {@code DUMP} format version of a server that has an incarnation. */
+    static CompletableFuture<Integer> dumpFormat(NodeClient client) {
+        return client.execute("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
             if (!(reply instanceof Value.Text payload)) {
-                throw new StepException(
-                        StepException.Kind.EVICTED, "the state of replication was evicted or flushed just now");
+                throw new ReplicationException(
+                        ReplicationException.Kind.EVICTED, "the replication state was just evicted or flushed");
             }
             byte[] bytes = payload.bytes();
-            return Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER])
-                    | (Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER + 1]) << 8);
+            return Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER_BYTES])
+                    | (Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER_BYTES + 1]) << 8);
         });
     }
 
-    /** Enters a version at a server, and fails unless that has the document's incarnation. The link must not reconnect. */
-    public static CompletableFuture<NodeScript.Report> verify(NodeClient link, Membership under, Holder at) {
-        return runId(link)
-                .thenCompose(run -> isOfRun(at.member(), run)
-                        ? NodeScript.enter(link, under, at)
-                        : CompletableFuture.failedFuture(StepException.lost()))
-                .exceptionally(problem -> {
-                    throw StepException.at(at, problem);
+    /**
+     * Records the topology version on a server, and fails if its incarnation does not match. The client must not
+     * reconnect.
+     */
+    public static CompletableFuture<ReplicationScript.Report> verify(
+            NodeClient client, Membership under, Holder holder) {
+        return runId(client)
+                .thenCompose(runId -> matchesRunId(holder.member(), runId)
+                        ? ReplicationScript.enterVersion(client, under, holder)
+                        : CompletableFuture.failedFuture(ReplicationException.lost()))
+                .exceptionally(error -> {
+                    throw ReplicationException.withHolder(holder, error);
                 });
     }
 
-    /** Refuses a router's new channel if its server has lost the document's incarnation, or takes no writes. */
+    /** Rejects a router's new channel if the server's incarnation does not match, or the server rejects writes. */
     public static void check(Handshake handshake, RoutingTable table) {
         Membership membership = table.membership();
-        Holder holder = membership == null || handshake.role() != Role.ROUTER
+        Holder holder = membership == null || handshake.role() != ConnectionRole.ROUTER
                 ? null
-                : membership.at(handshake.address().toString().toLowerCase(Locale.ROOT));
+                : membership.holderAt(handshake.address().toString().toLowerCase(Locale.ROOT));
         if (membership == null || holder == null) {
             return;
         }
-        CompletableFuture<?> unused = NodeScript.enter(handshake.client(), membership, holder)
-                .whenComplete((report, problem) -> {
-                    StepException failed = problem == null ? null : StepException.of(problem);
-                    if (failed != null && failed.kind() == StepException.Kind.UNANSWERED) {
+        CompletableFuture<?> unused = ReplicationScript.enterVersion(handshake.client(), membership, holder)
+                .whenComplete((report, error) -> {
+                    ReplicationException failed = error == null ? null : ReplicationException.of(error);
+                    if (failed != null && failed.kind() == ReplicationException.Kind.UNANSWERED) {
                         return; // the connection reports why it was lost
                     }
                     if (failed != null && failed.text().startsWith("BUSY ")) {
-                        handshake.busy();
+                        handshake.refuseAsBusy();
                     } else if (failed != null && failed.text().startsWith("NOAUTH ")) {
-                        return; // the fence cannot be read either, and that refusal names the remedy
+                        return; // the fence check fails too, with a more helpful message
                     } else if (failed != null && !failed.refusesOlderCopies()) {
                         handshake.refuse(failed.text());
-                    } else if (!isOfRun(holder.member(), handshake.runId())) {
-                        handshake.refuse(StepException.lost().text());
+                    } else if (!matchesRunId(holder.member(), handshake.runId())) {
+                        handshake.refuse(ReplicationException.lost().text());
                     }
                 });
     }
 
-    /** Whether the server with this run id has not restarted since a member got its incarnation. */
-    public static boolean isOfRun(Member member, String runId) {
-        return member.incarnation().startsWith(mark(runId));
+    /** Returns whether the server has not restarted since the member's incarnation was assigned. */
+    public static boolean matchesRunId(Member member, String runId) {
+        return member.incarnation().startsWith(runIdHash(runId));
     }
 
-    private static String mark(String runId) {
-        return HexFormat.of().toHexDigits((int) Revision.digest(Words.word(runId)));
+    private static String runIdHash(String runId) {
+        return HexFormat.of().toHexDigits((int) Revision.digest(RespConversions.toArgument(runId)));
     }
 
-    private static CompletableFuture<String> runId(NodeClient link) {
-        return link.info("server")
+    private static CompletableFuture<String> runId(NodeClient client) {
+        return client.info("server")
                 .thenApply(info -> info.runId()
-                        .orElseThrow(() -> new StepException(
-                                StepException.Kind.REFUSED,
+                        .orElseThrow(() -> new ReplicationException(
+                                ReplicationException.Kind.REFUSED,
                                 "INFO reports no run_id, so a restart would go unnoticed")));
     }
 }

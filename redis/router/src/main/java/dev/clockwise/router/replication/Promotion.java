@@ -11,7 +11,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,89 +19,90 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * K12 and K13: refills the joining nodes, and publishes them as in sync. The router that has let them join does that. Another
- * takes over if it sees no progress. Used in one event loop.
+ * Resyncs rejoining nodes and then publishes them as in sync (rules K12 and K13). The router that admitted the nodes
+ * does the work; another router takes over if it sees no progress. Confined to one event loop.
  */
 final class Promotion {
 
     private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 64_000);
 
-    /** After so long any router ends a promotion. */
-    private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** After this time, any router may complete a promotion. */
+    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** When all routers hold the writes, those in flight get so long to reach their replicas. */
+    /** The time allowed for in-flight writes to reach their replicas once all routers are holding new writes. */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final FleetLoop loop;
-    private final Proposals proposals;
+    private final MembershipPublisher publisher;
     private final ReplicationMeter meter;
     private final List<NodeConnection> connections = new ArrayList<>();
 
     private long version = -1;
-    private long reports;
+    private long lastProgressCounter;
 
-    /** When the version or the reports last changed, in nanoseconds. */
-    private long progressAt;
+    /** When the version or the progress counter last changed. */
+    private long progressAtNanos;
 
-    /** The proposal that follows a complete refill. Only that is repeated while the store is unreachable. */
-    private @Nullable Runnable refilled;
+    /** The proposal that follows a completed resync. While the store is unreachable, only the proposal is retried. */
+    private @Nullable Runnable pendingProposal;
 
-    /** The refills that have failed under this version. */
+    /** The number of failed resyncs under this version. */
     private int failures;
 
-    /** The version under which this router last completed a refill. */
-    private long refilledVersion = -1;
+    /** The version under which this router last completed a resync. */
+    private long resyncedVersion = -1;
 
     private boolean responsible;
     private boolean running;
 
-    Promotion(FleetLoop loop, Proposals proposals, ReplicationMeter meter) {
+    Promotion(FleetLoop loop, MembershipPublisher publisher, ReplicationMeter meter) {
         this.loop = loop;
-        this.proposals = proposals;
+        this.publisher = publisher;
         this.meter = meter;
     }
 
-    /** This router has published a node as joining. */
+    /** Makes this router responsible for the resync, because it has published a node as joining. */
     void takeOver() {
         responsible = true;
     }
 
-    void check(Membership under) {
-        List<Member> joining =
-                under.section().members().stream().filter(Member::isJoining).toList();
+    void check(Membership membership) {
+        List<Member> joining = membership.section().members().stream()
+                .filter(Member::isJoining)
+                .toList();
         long now = loop.nanoTime();
-        if (under.version() != version) {
+        if (membership.version() != version) {
             stop();
-            version = under.version();
-            refilled = null;
+            version = membership.version();
+            pendingProposal = null;
             failures = 0;
-            progressAt = now;
+            progressAtNanos = now;
             responsible &= !joining.isEmpty();
         }
-        boolean awaitsOthers = under.isInLegacyRecovery()
-                && joining.size() < under.section().notInSync().size();
-        if ((joining.isEmpty() && !hasKeysToDelete(under)) || awaitsOthers) {
+        boolean awaitsOthers = membership.isInLegacyRecovery()
+                && joining.size() < membership.section().notInSync().size();
+        if ((joining.isEmpty() && !hasKeysToDelete(membership)) || awaitsOthers) {
             return;
         }
-        NodeScript.Report report =
+        ReplicationScript.Report report =
                 joining.isEmpty() ? null : meter.reports.get(joining.get(0).id());
         if (!joining.isEmpty() && joining.stream().allMatch(member -> member.state() == Member.State.PROMOTING)) {
-            promote(under, joining, now);
-        } else if (refilled != null) {
-            refilled.run();
-        } else if (report != null && report.reports() != reports) {
-            reports = report.reports();
-            progressAt = now;
-        } else if (!running && reachesAll(under) && (responsible || now - progressAt >= TAKEOVER_NANOS)) {
+            promote(membership, joining, now);
+        } else if (pendingProposal != null) {
+            pendingProposal.run();
+        } else if (report != null && report.progressCounter() != lastProgressCounter) {
+            lastProgressCounter = report.progressCounter();
+            progressAtNanos = now;
+        } else if (!running && reachesAll(membership) && (responsible || now - progressAtNanos >= TAKEOVER_NANOS)) {
             responsible = true;
-            refill(under, joining);
+            resync(membership, joining);
         }
     }
 
-    /** Ends the refill that runs. */
+    /** Stops the running resync. */
     void stop() {
         running = false;
         List<NodeConnection> open = List.copyOf(connections);
@@ -113,11 +114,14 @@ final class Promotion {
         return loop.options().replication().lostKeys() == LostKeys.MISS;
     }
 
-    /** Returns whether a node that is already in sync holds keys of an outage, which should become misses. */
-    private boolean hasKeysToDelete(Membership under) {
-        Replication section = under.section();
+    /**
+     * Returns whether an in-sync node still stores keys affected by an outage, which must be deleted under
+     * {@code lostKeys: miss}.
+     */
+    private boolean hasKeysToDelete(Membership membership) {
+        Replication section = membership.section();
         return deletesLostKeys()
-                && under.revision().next().isEmpty()
+                && membership.revision().next().isEmpty()
                 && section.outages().stream()
                         .flatMap(outage -> outage.unresolved().stream())
                         .anyMatch(entry -> section.member(entry.id())
@@ -125,83 +129,92 @@ final class Promotion {
                                 .isPresent());
     }
 
-    private void refill(Membership under, List<Member> joining) {
+    private void resync(Membership membership, List<Member> joining) {
         running = true;
-        Refill refill = new Refill(
-                under,
-                holder -> connect(under, holder),
-                Refill.Pace.FULL,
-                deletesLostKeys() ? Refill.OnLoss.DELETE : Refill.OnLoss.KEEP);
-        CompletableFuture<?> unused = refill.run().whenComplete((done, problem) -> {
-            if (version == under.version() && problem == null) {
-                refilledVersion = version;
-                Runnable proposal = () -> publishRefilled(under, joining, refill);
-                refilled = proposal;
+        Resync resync = new Resync(
+                membership,
+                holder -> connect(membership, holder),
+                Resync.Pacer.UNTHROTTLED,
+                deletesLostKeys() ? Resync.OnLoss.DELETE : Resync.OnLoss.KEEP);
+        CompletableFuture<?> unused = resync.run().whenComplete((done, error) -> {
+            if (version == membership.version() && error == null) {
+                resyncedVersion = version;
+                Runnable proposal = () -> publishResynced(membership, joining, resync);
+                pendingProposal = proposal;
                 stop();
                 proposal.run();
-            } else if (version == under.version()) {
-                failed(under, joining, StepException.of(problem));
+            } else if (version == membership.version()) {
+                onResyncFailed(membership, joining, ReplicationException.of(error));
             }
         });
     }
 
-    private void publishRefilled(Membership under, List<Member> joining, Refill refill) {
+    private void publishResynced(Membership membership, List<Member> joining, Resync resync) {
         if (joining.isEmpty()) {
-            Replication section = under.section().withPromoted(under.revision().topology(), under.version() + 1, true);
-            proposals.propose(
-                    under, section, "keys without an in-sync copy are served again" + deletions(refill), () -> {});
+            Replication section =
+                    membership.section().withPromoted(membership.revision().topology(), membership.version() + 1, true);
+            publisher.propose(
+                    membership,
+                    section,
+                    "keys without an in-sync copy are served again" + describeDeletions(resync),
+                    () -> {});
             return;
         }
-        proposals.propose(
-                under,
-                under.section()
+        publisher.propose(
+                membership,
+                membership
+                        .section()
                         .withNotInSync(
                                 member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member),
-                names(joining) + " got " + Wording.plural(refill.keys(), "key")
-                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill") + deletions(refill),
-                meter.refills::increment);
+                names(joining) + " got " + Formatting.plural(resync.keys(), "key")
+                        + (resync.wasHinted() ? " by hinted handoff" : " by a full resync") + describeDeletions(resync),
+                meter.resyncs::increment);
     }
 
-    private static String deletions(Refill refill) {
-        return refill.deleted() == 0
+    private static String describeDeletions(Resync resync) {
+        return resync.deleted() == 0
                 ? ""
-                : "; deleted " + Wording.plural(refill.deleted(), "old copy", "old copies") + " of lost keys";
+                : "; deleted " + Formatting.plural(resync.deleted(), "old copy", "old copies") + " of lost keys";
     }
 
-    /** A joining node that refuses copies would fail the clients' writes too, and keep other nodes from joining. */
-    private void failed(Membership under, List<Member> joining, StepException problem) {
-        Holder culprit = problem.holder();
-        if (problem.kind() == StepException.Kind.REFUSED
-                && culprit != null
-                && culprit.member().isJoining()) {
-            proposals.propose(
-                    under,
-                    under.section().withFailed(culprit.member(), under.version() + 1),
-                    problem.text() + "; it is out of sync again, and will rejoin later",
+    /**
+     * Schedules a retry. A joining node that rejects copies is failed again, because it would also fail client writes
+     * and block other nodes from joining.
+     */
+    private void onResyncFailed(Membership membership, List<Member> joining, ReplicationException error) {
+        Holder failedHolder = error.holder();
+        if (error.kind() == ReplicationException.Kind.REFUSED
+                && failedHolder != null
+                && failedHolder.member().isJoining()) {
+            publisher.propose(
+                    membership,
+                    membership.section().withFailed(failedHolder.member(), membership.version() + 1),
+                    error.text() + "; it is out of sync again, and will rejoin later",
                     () -> {});
-        } else if (proposals.isOpen(under) && problem.kind() != StepException.Kind.NEWER) {
-            proposals.report("the refill" + (joining.isEmpty() ? "" : " of " + names(joining)) + " will begin again: "
-                    + problem.text());
+        } else if (publisher.canPropose(membership) && error.kind() != ReplicationException.Kind.NEWER_VERSION) {
+            publisher.reportProblem("the resync" + (joining.isEmpty() ? "" : " of " + names(joining))
+                    + " will be retried: " + error.text());
         }
-        retryLater(under, RETRY_BACKOFF.delayNanos(++failures));
+        retryLater(membership, RETRY_BACKOFF.delayNanos(++failures));
     }
 
-    /** A refill needs all servers that take writes. The failover reports one that is down. */
-    private static boolean reachesAll(Membership under) {
-        return under.holders().stream().allMatch(holder -> !holder.takesWrites() || under.reaches(holder));
+    /** Returns whether every server that receives writes is reachable, as a resync requires. */
+    private static boolean reachesAll(Membership membership) {
+        return membership.holders().stream()
+                .allMatch(holder -> !holder.receivesWrites() || membership.isReachable(holder));
     }
 
-    private void retryLater(Membership under, long nanos) {
-        loop.after(nanos, () -> {
-            if (version == under.version()) {
+    private void retryLater(Membership membership, long nanos) {
+        loop.schedule(nanos, () -> {
+            if (version == membership.version()) {
                 stop();
             }
         });
     }
 
-    private NodeClient connect(Membership under, Holder holder) {
-        NodeConnection connection = loop.exclusive(holder.node(), RedisProtocol.RESP2);
-        if (version == under.version() && running) {
+    private NodeClient connect(Membership membership, Holder holder) {
+        NodeConnection connection = loop.openExclusive(holder.node(), RedisProtocol.RESP2);
+        if (version == membership.version() && running) {
             connections.add(connection);
         } else {
             connection.close();
@@ -209,46 +222,46 @@ final class Promotion {
         return NodeClient.over(connection);
     }
 
-    /** The hold only spares clients an unknown outcome. So it is safe to end it at any time. */
-    private void promote(Membership under, List<Member> joining, long now) {
-        if (now - progressAt >= LONGEST_HOLD_NANOS) {
-            publishInSync(under, joining);
+    /** Ends the promotion hold. This is safe at any time, because the hold only prevents OUTCOMEUNKNOWN errors. */
+    private void promote(Membership membership, List<Member> joining, long now) {
+        if (now - progressAtNanos >= MAX_HOLD_NANOS) {
+            publishInSync(membership, joining);
         } else if (responsible && !running) {
             running = true;
-            awaitRouters(under, joining);
+            awaitRouters(membership, joining);
         }
     }
 
-    private void awaitRouters(Membership under, List<Member> joining) {
-        if (!proposals.isOpen(under)) {
+    private void awaitRouters(Membership membership, List<Member> joining) {
+        if (!publisher.canPropose(membership)) {
             return;
         }
-        Node node = under.revision().topology().node(joining.get(0).id()).orElseThrow();
-        CompletableFuture<?> unused = RouterList.versionsAt(NodeClient.over(loop.to(node)))
+        Node node = membership.revision().topology().node(joining.get(0).id()).orElseThrow();
+        CompletableFuture<?> unused = RouterList.fetchVersions(NodeClient.over(loop.connectionTo(node)))
                 .thenAccept(routers -> {
-                    if (routers.containsValue(under.version() - 1)) {
-                        loop.after(LOOK_NANOS, () -> awaitRouters(under, joining));
+                    if (routers.containsValue(membership.version() - 1)) {
+                        loop.schedule(POLL_INTERVAL_NANOS, () -> awaitRouters(membership, joining));
                     } else {
-                        loop.after(DRAIN_NANOS, () -> publishInSync(under, joining));
+                        loop.schedule(DRAIN_NANOS, () -> publishInSync(membership, joining));
                     }
                 });
     }
 
-    /** Only the router that ran the refill knows whether it deleted the lost keys. */
-    private void publishInSync(Membership under, List<Member> joining) {
-        boolean deleted = deletesLostKeys() && refilledVersion == under.version() - 1;
-        proposals.propose(
-                under,
-                under.section().withPromoted(under.revision().topology(), under.version() + 1, deleted),
+    /** Publishes the nodes as in sync. Lost keys are marked as deleted only by the router that ran the resync. */
+    private void publishInSync(Membership membership, List<Member> joining) {
+        boolean deleted = deletesLostKeys() && resyncedVersion == membership.version() - 1;
+        publisher.propose(
+                membership,
+                membership.section().withPromoted(membership.revision().topology(), membership.version() + 1, deleted),
                 names(joining) + (joining.size() == 1 ? " is in sync" : " are in sync"),
                 () -> {});
     }
 
     private static String names(List<Member> members) {
         return (members.size() == 1 ? "node " : "nodes ")
-                + Wording.list(
+                + Formatting.list(
                         members.stream()
-                                .map(member -> Wording.quoted(member.id()))
+                                .map(member -> Formatting.quoted(member.id()))
                                 .toList(),
                         3);
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What the replication of one router has done. Thread-safe. */
+/** The replication metrics of one router. Thread-safe. */
 public final class ReplicationMeter {
 
     final LongAdder keys = new LongAdder();
@@ -13,64 +13,64 @@ public final class ReplicationMeter {
     final LongAdder unconfirmed = new LongAdder();
     final LongAdder tooLarge = new LongAdder();
     final LongAdder failovers = new LongAdder();
-    final LongAdder refills = new LongAdder();
-    final LongAdder openBytes = new LongAdder();
+    final LongAdder resyncs = new LongAdder();
+    final LongAdder backlogBytes = new LongAdder();
 
     /** The last report of each node, by its id. */
-    final Map<String, NodeScript.Report> reports = new ConcurrentHashMap<>();
+    final Map<String, ReplicationScript.Report> reports = new ConcurrentHashMap<>();
 
     final ServerConditions conditions = new ServerConditions();
 
     volatile @Nullable String problem;
 
-    /** So many keys of clients' commands were copied to their replicas. */
+    /** Returns the number of keys replicated for client commands. */
     public long copiedKeys() {
         return keys.sum();
     }
 
-    /** The size of these keys. */
+    /** Returns the total size of the replicated keys. */
     public long copiedBytes() {
         return bytes.sum();
     }
 
-    /** So many keys were written at their primary, and not confirmed by their replicas. */
+    /** Returns the number of keys written on the primary but not confirmed by the replicas. */
     public long unconfirmedKeys() {
         return unconfirmed.sum();
     }
 
-    /** So many commands were refused, because a key was too large. */
+    /** Returns the number of commands rejected because a key was too large. */
     public long tooLargeRefusals() {
         return tooLarge.sum();
     }
 
-    /** So often this router has published a node as out of sync. */
+    /** Returns the number of nodes that this router has published as out of sync. */
     public long failovers() {
         return failovers.sum();
     }
 
-    /** So many refills this router has completed. */
-    public long refills() {
-        return refills.sum();
+    /** Returns the number of resyncs that this router has completed. */
+    public long resyncs() {
+        return resyncs.sum();
     }
 
-    /** About so many bytes are kept for keys that wait for their replicas. */
-    public long openBytes() {
-        return openBytes.sum();
+    /** Returns the approximate memory used by keys that are waiting to be replicated. */
+    public long backlogBytes() {
+        return backlogBytes.sum();
     }
 
-    /** So many hints a node keeps for another that is out of sync, as of the last second. */
+    /** Returns the number of hints that a node stores for an out-of-sync node, as of the last poll. */
     public long hints(String node) {
-        NodeScript.Report report = reports.get(node);
+        ReplicationScript.Report report = reports.get(node);
         return report == null ? 0 : report.hints();
     }
 
-    /** So many keys the refill of a joining node has brought, whichever router runs it, as of the last second. */
-    public long refilled(String node) {
-        NodeScript.Report report = reports.get(node);
-        return report == null ? 0 : report.refilled();
+    /** Returns the number of keys that any router's resync has delivered to a joining node, as of the last poll. */
+    public long resyncedKeys(String node) {
+        ReplicationScript.Report report = reports.get(node);
+        return report == null ? 0 : report.resyncedKeys();
     }
 
-    /** Why a failover or a return does not go on, for people; null if nothing is known. */
+    /** Returns why a failover or rejoin is blocked, or null if no problem is known. */
     public @Nullable String problem() {
         return problem;
     }

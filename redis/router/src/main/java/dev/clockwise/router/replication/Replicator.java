@@ -13,9 +13,9 @@ import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,98 +32,103 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the keys of one event loop's commands from their primaries to their replicas (K2 to K7). The keys of one turn are
- * taken together, behind their commands. A command is never sent again: after a failure, its key is taken again. Used in that loop.
+ * Replicates the keys written by one event loop's commands. After the commands of an event loop iteration, their keys
+ * are read from the primary in one batch and written to the replicas. A command is never resent: after a failure, only
+ * its key is read again (rules K2 to K7). Confined to one event loop.
  */
 public final class Replicator implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
 
-    /** A server that refuses for a lasting reason is failed over within the time of these attempts. */
-    private static final int MOST_REFUSALS = 6;
+    /** Enough attempts for a server that keeps rejecting writes to be failed over. */
+    private static final int MAX_REJECTIONS = 6;
 
-    private static final long MOST_BYTES = 32 << 20;
+    private static final long MAX_BACKLOG_BYTES = 32 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final CompletableFuture<?> ENTERED = CompletableFuture.completedFuture(null);
+    private static final long BACKGROUND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final CompletableFuture<?> ALREADY_ENTERED = CompletableFuture.completedFuture(null);
 
-    /** Hears once of the end of each copy. */
-    public interface Waiter {
+    /** Receives exactly one result per key. */
+    public interface Callback {
 
-        /** All replicas have the key, and so many of them are in sync. */
-        void copied(int replicas);
+        /** Called when all replicas have the key, with the number of in-sync replicas. */
+        void onCopied(int replicas);
 
-        /** The replicas may lack the key. */
-        void failed(String why);
+        /** Called when the replicas may lack the key. */
+        void onFailed(String reason);
     }
 
-    /** Where a command runs, and under which version. */
-    public record Run(Membership under, Holder primary, RedisProtocol protocol, CompletableFuture<?> entry) {}
+    /** The primary, connection protocol and membership under which a command runs. */
+    public record WriteContext(
+            Membership membership, Holder primary, RedisProtocol protocol, CompletableFuture<?> versionEntered) {}
 
-    /** The keys that are taken over one connection at the end of this turn. */
-    private record Batch(Run run, NodeConnection connection, Map<Value.Text, Slot> slots) {}
+    /** The keys to read over one connection at the end of the current event loop iteration. */
+    private record Batch(WriteContext context, NodeConnection connection, Map<Value.Text, BatchEntry> entries) {}
 
     private final FleetLoop loop;
     private final ReplicationMeter meter;
     private final Runnable onNewerVersion;
-    private final LargeKeys largeKeys;
-    private final long mostBytes;
-    private final long patience;
-    private final ReplicaSet set = new ReplicaSet();
+    private final LargeKeyGuard largeKeys;
+    private final long maxBacklogBytes;
+    private final long timeoutNanos;
+    private final ReplicaSet replicaSet = new ReplicaSet();
     private final Runnable flush = this::flush;
 
     private final Map<NodeConnection, Batch> batches = new LinkedHashMap<>();
 
-    /** For each node, its holder, and whether it has answered the entry of the present version. */
+    /** Caches the holder of each node for the current version. */
     private final IdentityHashMap<Node, Holder> holders = new IdentityHashMap<>();
 
-    private final Set<String> entered = new HashSet<>();
+    private final Set<String> enteredServers = new HashSet<>();
     private long version = -1;
 
-    /** These wait for a new table, or for their next attempt. */
-    private List<Copy> stalled = new ArrayList<>();
+    private List<PendingCopy> awaitingRetry = new ArrayList<>();
 
-    private long timers;
+    private long latestTimerId;
     private long timerNanos = Long.MAX_VALUE;
-    private long bytes;
-    private long countedBytes;
+    private long backlogBytes;
+    private long reportedBytes;
     private boolean dropping;
 
-    /** {@code onNewerVersion} runs when a server has seen a version that this loop lacks. */
+    /**
+     * Creates a replicator. {@code onNewerVersion} runs when a server reports a topology version that this loop does
+     * not have.
+     */
     public Replicator(FleetLoop loop, ReplicationMeter meter, Runnable onNewerVersion) {
         this.loop = loop;
         this.meter = meter;
         this.onNewerVersion = onNewerVersion;
-        this.largeKeys = new LargeKeys(loop, meter);
-        this.mostBytes = Math.min(MOST_BYTES, loop.memory().bound() / 8);
+        this.largeKeys = new LargeKeyGuard(loop, meter);
+        this.maxBacklogBytes = Math.min(MAX_BACKLOG_BYTES, loop.memory().totalLimit() / 8);
         NodeOptions nodes = loop.options().nodes();
-        // A silent node is failed over after one timeout for its reply and a few for connects.
-        this.patience = nodes.replyTimeout()
+        // An unresponsive node is failed over after one reply timeout and a few connect timeouts.
+        this.timeoutNanos = nodes.replyTimeout()
                 .plus(nodes.connectTimeout().multipliedBy(5))
                 .toNanos();
         loop.watch(this);
     }
 
-    /** The sizes of the keys that it has copied. */
-    public LargeKeys largeKeys() {
+    public LargeKeyGuard largeKeys() {
         return largeKeys;
     }
 
-    /** Refuses a further command while too many keys wait for their replicas. */
-    public void requireRoom() {
-        if (bytes > mostBytes) {
-            throw new RefusedException("OVERLOADED " + bytes + " bytes of keys wait for their replicas, and "
-                    + mostBytes + " may: nothing was sent; try again later");
+    /** Rejects a command if the replication backlog is full. */
+    public void checkBacklog() {
+        if (backlogBytes > maxBacklogBytes) {
+            throw new RefusedException("OVERLOADED the replication backlog is " + backlogBytes
+                    + " bytes, and the limit is " + maxBacklogBytes + ": nothing was sent; try again later");
         }
     }
 
     /** Returns a replica of one of these keys that is at its {@code maxmemory}; null if there is none. */
-    public @Nullable Holder fullReplica(Membership under, List<byte[]> keys) {
+    public @Nullable Holder fullReplica(Membership membership, List<byte[]> keys) {
         for (int k = 0; k < keys.size() && meter.conditions.isAnyFull(); k++) {
-            set.load(under, keys.get(k));
-            for (int i = 0; i < set.size(); i++) {
-                Holder holder = set.holder(i);
-                if (holder.takesWrites() && !holder.equals(set.primary()) && meter.conditions.isFull(holder)) {
+            replicaSet.load(membership, keys.get(k));
+            for (int i = 0; i < replicaSet.size(); i++) {
+                Holder holder = replicaSet.holder(i);
+                if (holder.receivesWrites()
+                        && !holder.equals(replicaSet.primary())
+                        && meter.conditions.isFull(holder)) {
                     return holder;
                 }
             }
@@ -131,199 +136,214 @@ public final class Replicator implements TableWatcher {
         return null;
     }
 
-    /** Whether there is room for copies that no client waits for. */
-    public boolean hasSpareRoom() {
-        return bytes < mostBytes / 2;
+    /** Returns whether the backlog has capacity for copies that no client is waiting for. */
+    public boolean hasSpareCapacity() {
+        return backlogBytes < maxBacklogBytes / 2;
     }
 
-    /** K2. Call it just before a command is sent on a connection of its own. */
-    public Run enter(NodeConnection connection, Membership under) {
-        if (under.version() != version) {
-            version = under.version();
-            entered.clear();
+    /**
+     * Raises the primary's topology version if this is the first write under it (rule K2). Call this just before
+     * sending a command on a dedicated connection.
+     */
+    public WriteContext enterVersion(NodeConnection connection, Membership membership) {
+        if (membership.version() != version) {
+            version = membership.version();
+            enteredServers.clear();
             holders.clear();
         }
         Holder primary = holders.computeIfAbsent(
-                connection.node(), node -> Objects.requireNonNull(under.at(MovingKeys.server(node))));
-        if (entered.contains(primary.server())) {
-            return new Run(under, primary, connection.protocol(), ENTERED);
+                connection.node(), node -> Objects.requireNonNull(membership.holderAt(MovingKeys.server(node))));
+        if (enteredServers.contains(primary.server())) {
+            return new WriteContext(membership, primary, connection.protocol(), ALREADY_ENTERED);
         }
-        CompletableFuture<?> entry = NodeScript.enter(NodeClient.over(connection), under, primary)
-                .handle((report, problem) -> {
-                    if (problem != null && !StepException.of(problem).refusesOlderCopies()) {
-                        throw StepException.at(primary, problem);
+        CompletableFuture<?> versionEntered = ReplicationScript.enterVersion(
+                        NodeClient.over(connection), membership, primary)
+                .handle((report, error) -> {
+                    if (error != null && !ReplicationException.of(error).refusesOlderCopies()) {
+                        throw ReplicationException.withHolder(primary, error);
                     }
-                    return version == under.version() && entered.add(primary.server());
+                    return version == membership.version() && enteredServers.add(primary.server());
                 });
-        return new Run(under, primary, connection.protocol(), entry);
+        return new WriteContext(membership, primary, connection.protocol(), versionEntered);
     }
 
-    /** Copies a key of a command that has its reply. */
-    public void copyAfter(Run run, byte[] key, Waiter waiter) {
-        stalled.add(open(run, key, waiter));
-        retryIn(0);
+    /** Replicates a key of a command that the primary has already answered. */
+    public void copyAfterReply(WriteContext context, byte[] key, Callback callback) {
+        awaitingRetry.add(newCopy(context, key, callback));
+        scheduleRetry(0);
     }
 
-    /** Copies a key of a command that is sent on this shared connection next, in this turn. */
-    public void copyBehind(NodeConnection connection, Membership under, byte[] key, Waiter waiter) {
-        Batch batch = batch(connection, under);
-        add(batch, open(batch.run(), key, waiter));
+    /**
+     * Replicates a key of the command that is sent next on this shared connection, in the same event loop iteration.
+     */
+    public void copyPipelined(NodeConnection connection, Membership membership, byte[] key, Callback callback) {
+        Batch batch = batchFor(connection, membership);
+        add(batch, newCopy(batch.context(), key, callback));
     }
 
-    private Copy open(Run run, byte[] key, Waiter waiter) {
-        Copy copy = new Copy(key, run, waiter, loop.flush().nanoTime() + patience);
-        bytes += copy.bytes();
+    private PendingCopy newCopy(WriteContext context, byte[] key, Callback callback) {
+        PendingCopy copy = new PendingCopy(key, context, callback, loop.flush().nanoTime() + timeoutNanos);
+        backlogBytes += copy.bytes();
         return copy;
     }
 
-    private Batch batch(NodeConnection connection, Membership under) {
+    private Batch batchFor(NodeConnection connection, Membership membership) {
         Batch batch = batches.get(connection);
-        if (batch == null || batch.run().under().version() != under.version()) {
+        if (batch == null || batch.context().membership().version() != membership.version()) {
             Batch older = batch;
-            batch = new Batch(enter(connection, under), connection, new LinkedHashMap<>());
+            batch = new Batch(enterVersion(connection, membership), connection, new LinkedHashMap<>());
             if (batches.isEmpty()) {
                 loop.flush().beforeFlush(flush);
             }
             batches.put(connection, batch);
             if (older != null) {
-                loop.loop().execute(() -> take(older));
+                loop.eventLoop().execute(() -> transfer(older));
             }
         }
         return batch;
     }
 
-    private void add(Batch batch, Copy copy) {
-        Slot slot = batch.slots().computeIfAbsent(new Value.Text(copy.key), key -> new Slot(key.bytes()));
-        copy.twin = slot.first;
-        slot.first = copy;
+    private void add(Batch batch, PendingCopy copy) {
+        BatchEntry batchEntry =
+                batch.entries().computeIfAbsent(new Value.Text(copy.key), key -> new BatchEntry(key.bytes()));
+        copy.next = batchEntry.first;
+        batchEntry.first = copy;
     }
 
     private void flush() {
         List<Batch> due = List.copyOf(batches.values());
         batches.clear();
-        due.forEach(this::take);
-        count();
+        due.forEach(this::transfer);
+        updateBacklogMetric();
     }
 
-    private void count() {
-        meter.openBytes.add(bytes - countedBytes);
-        countedBytes = bytes;
+    private void updateBacklogMetric() {
+        meter.backlogBytes.add(backlogBytes - reportedBytes);
+        reportedBytes = backlogBytes;
     }
 
-    private void take(Batch batch) {
-        Membership under = batch.run().under();
-        new Transfer(under, batch.run().primary(), target -> link(under, target), set, false, meter.conditions)
+    private void transfer(Batch batch) {
+        Membership membership = batch.context().membership();
+        new Transfer(
+                        membership,
+                        batch.context().primary(),
+                        target -> clientFor(membership, target),
+                        replicaSet,
+                        false,
+                        meter.conditions)
                 .run(
                         NodeClient.over(batch.connection()),
-                        new ArrayList<>(batch.slots().values()));
+                        new ArrayList<>(batch.entries().values()));
     }
 
-    private NodeClient link(Membership under, Holder target) {
-        RoutingTable now = loop.table();
-        if (now.version() != under.version() && !now.has(Endpoint.of(target.node()))) {
-            return words -> CompletableFuture.failedFuture(new StepException(StepException.Kind.AGAIN, "it has left"));
+    private NodeClient clientFor(Membership membership, Holder target) {
+        RoutingTable table = loop.table();
+        if (table.version() != membership.version() && !table.has(Endpoint.of(target.node()))) {
+            return arguments -> CompletableFuture.failedFuture(
+                    new ReplicationException(ReplicationException.Kind.RETRY, "the node has left the topology"));
         }
-        return NodeClient.over(loop.to(target.node()));
+        return NodeClient.over(loop.connectionTo(target.node()));
     }
 
-    /** One key of a batch, with all commands that have used it. */
-    private final class Slot extends Transfer.Item {
+    /** One key of a batch, with a linked list of its pending copies. */
+    private final class BatchEntry extends Transfer.Item {
 
         @Nullable
-        Copy first;
+        PendingCopy first;
 
-        Slot(byte[] key) {
+        BatchEntry(byte[] key) {
             super(key);
         }
 
         @Override
-        void copied(int replicas, int size) {
+        void onCopied(int replicas, int size) {
             meter.keys.increment();
             meter.bytes.add(size);
-            largeKeys.saw(key, size);
-            for (Copy copy = first; copy != null; copy = copy.twin) {
-                end(copy, replicas);
+            largeKeys.recordSize(key, size);
+            for (PendingCopy copy = first; copy != null; copy = copy.next) {
+                complete(copy, replicas);
             }
         }
 
         @Override
-        void failed(Throwable cause) {
-            StepException problem = StepException.of(cause);
-            for (Copy copy = first; copy != null; copy = copy.twin) {
-                copy.problem = problem.text();
-                copy.needs = Math.max(copy.needs, problem.version());
-                if (problem.kind() == StepException.Kind.REFUSED) {
-                    refused(copy);
+        void onFailed(Throwable cause) {
+            ReplicationException error = ReplicationException.of(cause);
+            for (PendingCopy copy = first; copy != null; copy = copy.next) {
+                copy.lastError = error.text();
+                copy.requiredVersion = Math.max(copy.requiredVersion, error.version());
+                if (error.kind() == ReplicationException.Kind.REFUSED) {
+                    onRejected(copy);
                 } else {
-                    stalled.add(copy);
+                    awaitingRetry.add(copy);
                 }
             }
-            boolean atOnce = problem.kind() == StepException.Kind.AGAIN || problem.kind() == StepException.Kind.NEWER;
-            retryIn(atOnce ? 0 : RETRY_NANOS);
+            boolean immediately = error.kind() == ReplicationException.Kind.RETRY
+                    || error.kind() == ReplicationException.Kind.NEWER_VERSION;
+            scheduleRetry(immediately ? 0 : RETRY_NANOS);
         }
     }
 
-    private void refused(Copy copy) {
-        copy.notBefore = loop.nanoTime() + copy.refusals * REPAIR_NANOS;
-        if (copy.refusals++ > 0) {
-            giveUp(copy, copy.problem);
+    private void onRejected(PendingCopy copy) {
+        copy.notBeforeNanos = loop.nanoTime() + copy.rejections * BACKGROUND_RETRY_NANOS;
+        if (copy.rejections++ > 0) {
+            failCallback(copy, copy.lastError);
         }
-        if (copy.refusals < MOST_REFUSALS) {
-            stalled.add(copy);
+        if (copy.rejections < MAX_REJECTIONS) {
+            awaitingRetry.add(copy);
         } else {
             drop(
                     copy,
-                    "key " + Wording.key(copy.key, 0, copy.key.length) + " cannot be copied to its replicas ("
-                            + copy.problem + ")");
+                    "key " + Formatting.key(copy.key, 0, copy.key.length) + " cannot be copied to its replicas ("
+                            + copy.lastError + ")");
         }
     }
 
-    private void end(Copy copy, int replicas) {
-        bytes -= copy.bytes();
-        if (!copy.entry.isDone() || copy.entry.isCompletedExceptionally()) {
-            giveUp(copy, "its primary did not take the topology's version");
+    private void complete(PendingCopy copy, int replicas) {
+        backlogBytes -= copy.bytes();
+        if (!copy.versionEntered.isDone() || copy.versionEntered.isCompletedExceptionally()) {
+            failCallback(copy, "its primary did not accept the topology version");
         }
-        Waiter waiter = copy.waiter;
-        if (waiter != null) {
-            waiter.copied(replicas);
+        Callback callback = copy.callback;
+        if (callback != null) {
+            callback.onCopied(replicas);
         }
-        if (bytes == 0) {
+        if (backlogBytes == 0) {
             dropping = false;
-            count();
+            updateBacklogMetric();
         }
     }
 
-    /** The waiter gets an error. */
-    private void giveUp(Copy copy, String why) {
-        Waiter waiter = copy.waiter;
-        if (waiter != null) {
-            copy.waiter = null;
+    /** Reports a failure to the client. The copy itself may continue in the background. */
+    private void failCallback(PendingCopy copy, String reason) {
+        Callback callback = copy.callback;
+        if (callback != null) {
+            copy.callback = null;
             meter.unconfirmed.increment();
-            waiter.failed(why);
+            callback.onFailed(reason);
         }
     }
 
     @Override
-    public void changed(RoutingTable now) {
-        if (!stalled.isEmpty()) {
-            retryIn(0);
+    public void onTableChanged(RoutingTable table) {
+        if (!awaitingRetry.isEmpty()) {
+            scheduleRetry(0);
         }
     }
 
-    /** One timer counts: the one with the shortest delay since the last retry. */
-    private void retryIn(long nanos) {
+    /** Schedules a retry, unless one with the same or a shorter delay is already scheduled. */
+    private void scheduleRetry(long nanos) {
         if (nanos < timerNanos) {
             timerNanos = nanos;
-            long timer = ++timers;
+            long timerId = ++latestTimerId;
             Runnable task = () -> {
-                if (timer == timers && !loop.isClosed()) {
+                if (timerId == latestTimerId && !loop.isClosed()) {
                     retry();
                 }
             };
             if (nanos == 0) {
-                loop.loop().execute(task);
+                loop.eventLoop().execute(task);
             } else {
-                loop.after(nanos, task);
+                loop.schedule(nanos, task);
             }
         }
     }
@@ -331,74 +351,82 @@ public final class Replicator implements TableWatcher {
     private void retry() {
         RoutingTable table = loop.table();
         timerNanos = Long.MAX_VALUE;
-        List<Copy> due = stalled;
-        stalled = new ArrayList<>();
+        List<PendingCopy> due = awaitingRetry;
+        awaitingRetry = new ArrayList<>();
         long now = loop.nanoTime();
         due.forEach(copy -> retry(copy, table, now));
-        if (stalled.stream().anyMatch(copy -> copy.needs > table.version())) {
+        if (awaitingRetry.stream().anyMatch(copy -> copy.requiredVersion > table.version())) {
             onNewerVersion.run();
         }
-        if (!stalled.isEmpty()) {
-            retryIn(stalled.stream().anyMatch(copy -> copy.waiter != null) ? RETRY_NANOS : REPAIR_NANOS);
+        if (!awaitingRetry.isEmpty()) {
+            scheduleRetry(
+                    awaitingRetry.stream().anyMatch(copy -> copy.callback != null)
+                            ? RETRY_NANOS
+                            : BACKGROUND_RETRY_NANOS);
         }
-        count();
+        updateBacklogMetric();
     }
 
-    /** K7. */
-    private void retry(Copy copy, RoutingTable table, long now) {
-        Membership under = table.membership();
-        if (under == null) {
-            endUnreplicated(copy, table);
+    /**
+     * Retries a copy. The write is acknowledged only if the key's primary has not changed since the command ran (rule
+     * K7).
+     */
+    private void retry(PendingCopy copy, RoutingTable table, long now) {
+        Membership membership = table.membership();
+        if (membership == null) {
+            completeUnreplicated(copy, table);
             return;
         }
-        Holder primary = set.load(under, copy.key).primary();
-        Holder unreachable = set.unreachable(under);
-        boolean sameHistory = under.version() - copy.under.version() <= 1 || set.hasPrimarySince(copy.under.version());
+        Holder primary = replicaSet.load(membership, copy.key).primary();
+        Holder unreachable = replicaSet.firstUnreachable(membership);
+        boolean sameHistory = membership.version() - copy.membership.version() <= 1
+                || replicaSet.hasPrimarySince(copy.membership.version());
         if (primary == null || !primary.server().equals(copy.primary.server()) || !sameHistory) {
-            giveUp(copy, "its primary has changed");
-        } else if (set.inSync() < loop.options().replication().quorum(set.copies())) {
-            giveUp(copy, "too few copies are in sync");
-        } else if (unreachable != null && !under.isPatient()) {
-            giveUp(copy, unreachable + " is down (" + under.cause(unreachable) + ")");
-        } else if (now - copy.deadline > 0) {
-            giveUp(copy, copy.problem);
+            failCallback(copy, "its primary has changed");
+        } else if (replicaSet.inSync() < loop.options().replication().quorum(replicaSet.copies())) {
+            failCallback(copy, "too few copies are in sync");
+        } else if (unreachable != null && !membership.isAwaitingFailover()) {
+            failCallback(copy, unreachable + " is down (" + membership.unreachableReason(unreachable) + ")");
+        } else if (now - copy.deadlineNanos > 0) {
+            failCallback(copy, copy.lastError);
         }
-        copy.under = under;
-        if (copy.waiter == null && !hasSpareRoom()) {
-            drop(copy, "too many unconfirmed keys wait for their replicas, and the router forgets some");
+        copy.membership = membership;
+        if (copy.callback == null && !hasSpareCapacity()) {
+            drop(copy, "the replication backlog is full, so some unconfirmed keys were not replicated");
         } else if (primary == null
                 || unreachable != null
-                || copy.needs > under.version()
-                || (copy.refusals > 0 && now - copy.notBefore < 0)) {
-            stalled.add(copy);
+                || copy.requiredVersion > membership.version()
+                || (copy.rejections > 0 && now - copy.notBeforeNanos < 0)) {
+            awaitingRetry.add(copy);
         } else {
             copy.primary = primary;
-            NodeConnection connection = loop.to(primary.node(), copy.protocol);
-            if (copy.refusals == 0) {
-                add(batch(connection, under), copy);
+            NodeConnection connection = loop.connectionTo(primary.node(), copy.protocol);
+            if (copy.rejections == 0) {
+                add(batchFor(connection, membership), copy);
             } else {
-                Batch alone = new Batch(enter(connection, under), connection, new LinkedHashMap<>());
-                add(alone, copy);
-                take(alone);
+                Batch singleKeyBatch =
+                        new Batch(enterVersion(connection, membership), connection, new LinkedHashMap<>());
+                add(singleKeyBatch, copy);
+                transfer(singleKeyBatch);
             }
         }
     }
 
-    /** Replication has ended, or the move that began it was cancelled. */
-    private void endUnreplicated(Copy copy, RoutingTable table) {
-        Node owner = Planner.ownerOf(table, copy.key);
-        if (table.version() != copy.under.version() + 1
+    /** Completes a copy after replication was turned off, or after the move that enabled it was canceled. */
+    private void completeUnreplicated(PendingCopy copy, RoutingTable table) {
+        Node owner = RoutePlanner.ownerOf(table, copy.key);
+        if (table.version() != copy.membership.version() + 1
                 || !MovingKeys.server(owner).equals(copy.primary.server())) {
-            giveUp(copy, "its owner may have changed");
+            failCallback(copy, "its owner may have changed");
         }
-        end(copy, 0);
+        complete(copy, 0);
     }
 
-    private void drop(Copy copy, String why) {
+    private void drop(PendingCopy copy, String reason) {
         if (!dropping) {
-            LOG.warn("{}: when that is mended and all nodes are in sync, run clockwise audit --repair", why);
+            LOG.warn("{}: once the cause is fixed and all nodes are in sync, run clockwise audit --repair", reason);
         }
-        end(copy, 0);
+        complete(copy, 0);
         dropping = true;
     }
 }

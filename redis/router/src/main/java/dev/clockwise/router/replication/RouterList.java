@@ -14,20 +14,20 @@ import java.util.stream.Collectors;
 /**
  * The live routers that are connected to one server. Immutable.
  *
- * @param versions for the name of each router, the highest version of its connections
- * @param unreachable for each router that reports it, the servers that it cannot reach
- * @param outdated the routers of release 1.0: they have been connected for a while, and do not report
+ * @param versions the highest topology version among each router's connections, by router name
+ * @param unreachable the servers that each router reports as unreachable
+ * @param outdated the routers of release 1.0, recognized by not reporting reachability
  */
 public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable, List<String> outdated) {
-    /** A current router has reported by the time that its connection is this old. */
+    /** A router of the current release has polled by the time its connection reaches this age. */
     private static final int FIRST_POLL_SECONDS = 2;
 
-    /** Routers poll each server every second. A server keeps the connections of a dead machine for minutes. */
+    /** Filters out dead routers, whose connections a server keeps for minutes. Live routers poll every second. */
     private static final int MAX_IDLE_SECONDS = 3;
 
-    /** Reads the list at a server. */
-    public static CompletableFuture<RouterList> at(NodeClient link) {
-        return connections(link).thenCombine(NodeScript.routers(link), (connections, reports) -> {
+    /** Fetches the list from a server. */
+    public static CompletableFuture<RouterList> fetch(NodeClient client) {
+        return connections(client).thenCombine(ReplicationScript.routers(client), (connections, reports) -> {
             Map<String, List<String>> unreachable = new HashMap<>();
             for (Value report : ((Value.Values) reports).values()) {
                 List<Value> parts = ((Value.Values) report).values();
@@ -35,8 +35,8 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                         parts.get(0).toString(), List.of(parts.get(1).toString().split(" ", -1)));
             }
             List<String> outdated = connections.stream()
-                    .filter(each -> each.number("age") >= FIRST_POLL_SECONDS)
-                    .map(each -> each.name().owner())
+                    .filter(connection -> connection.number("age") >= FIRST_POLL_SECONDS)
+                    .map(connection -> connection.name().owner())
                     .filter(router -> !unreachable.containsKey(router))
                     .distinct()
                     .sorted()
@@ -46,15 +46,16 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     }
 
     /** Reads only {@link #versions}. */
-    static CompletableFuture<Map<String, Long>> versionsAt(NodeClient link) {
-        return connections(link).thenApply(RouterList::versions);
+    static CompletableFuture<Map<String, Long>> fetchVersions(NodeClient client) {
+        return connections(client).thenApply(RouterList::versions);
     }
 
-    private static CompletableFuture<List<ClientEntry>> connections(NodeClient link) {
-        return link.clients()
+    private static CompletableFuture<List<ClientEntry>> connections(NodeClient client) {
+        return client.clients()
                 .thenApply(clients -> clients.stream()
-                        .filter(each -> each.name().hasVersion() && !each.name().isMover())
-                        .filter(each -> each.number("idle") <= MAX_IDLE_SECONDS)
+                        .filter(connection -> connection.name().hasVersion()
+                                && !connection.name().isMover())
+                        .filter(connection -> connection.number("idle") <= MAX_IDLE_SECONDS)
                         .toList());
     }
 

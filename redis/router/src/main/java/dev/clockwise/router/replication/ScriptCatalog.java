@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maps the SHAs of clients' scripts to their wrapped forms. It forgets the least recently used first. Thread-safe. */
+/** An LRU cache from the SHA of a client's script to its {@linkplain ScriptWrapper wrapped form}. Thread-safe. */
 public final class ScriptCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(ScriptCatalog.class);
     private static final int MAX_SCRIPTS = 2048;
     private static final long MAX_BYTES = 8 << 20;
     private static final long LOOKUP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For this long an unknown SHA gets NOSCRIPT, which makes client libraries send the script's text. */
+    /** How long an unknown SHA is answered with NOSCRIPT, which makes client libraries send the script's text. */
     private static final long NOSCRIPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final String NO_SUCH_SHA = "0".repeat(40);
@@ -31,14 +31,14 @@ public final class ScriptCatalog {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Wrapped(String clientSha, String sha, byte[] text) {}
 
-    /** A SHA whose script no router knows. Times are in nanoseconds. */
+    /** A SHA that no router has registered. */
     private static final class Miss {
-        final long firstSeenAt;
-        long lookedUpAt;
+        final long firstSeenNanos;
+        long lastLookupNanos;
         boolean logged;
 
-        Miss(long now) {
-            firstSeenAt = now;
+        Miss(long nowNanos) {
+            firstSeenNanos = nowNanos;
         }
     }
 
@@ -75,30 +75,31 @@ public final class ScriptCatalog {
     }
 
     /** Returns whether the servers should be asked if another router has registered this SHA. */
-    public synchronized boolean needsLookup(String clientSha, long now) {
+    public synchronized boolean needsLookup(String clientSha, long nowNanos) {
         Miss miss = misses.get(clientSha);
         return !scripts.containsKey(clientSha)
                 && (miss == null
-                        || now - miss.firstSeenAt < NOSCRIPT_NANOS
-                        || now - miss.lookedUpAt >= LOOKUP_INTERVAL_NANOS);
+                        || nowNanos - miss.firstSeenNanos < NOSCRIPT_NANOS
+                        || nowNanos - miss.lastLookupNanos >= LOOKUP_INTERVAL_NANOS);
     }
 
-    /** Notes that no server has a registration of this SHA. */
-    public synchronized void lookupFailed(String clientSha, long now) {
-        misses.computeIfAbsent(clientSha, unused -> new Miss(now)).lookedUpAt = now;
+    /** Records that this SHA is not registered on any server. */
+    public synchronized void lookupFailed(String clientSha, long nowNanos) {
+        misses.computeIfAbsent(clientSha, unused -> new Miss(nowNanos)).lastLookupNanos = nowNanos;
         if (misses.size() > MAX_SCRIPTS) {
             misses.remove(misses.keySet().iterator().next());
         }
     }
 
     /**
-     * Returns the SHA to send in place of a client's. For an unknown script that is one that no server has. Returns null if
-     * clients have not sent the text even so: the script must then run unwrapped, or it would fail for good.
+     * Returns the SHA to send instead of the client's. For an unknown script, this is a SHA that causes NOSCRIPT.
+     * Returns null if clients still have not sent the text after that; the script must then run unwrapped, or it would
+     * fail permanently.
      */
-    public synchronized @Nullable String resolve(String clientSha, long now) {
+    public synchronized @Nullable String resolve(String clientSha, long nowNanos) {
         Wrapped wrapped = scripts.get(clientSha);
         Miss miss = misses.get(clientSha);
-        if (wrapped != null || miss == null || now - miss.firstSeenAt < NOSCRIPT_NANOS) {
+        if (wrapped != null || miss == null || nowNanos - miss.firstSeenNanos < NOSCRIPT_NANOS) {
             return wrapped == null ? NO_SUCH_SHA : wrapped.sha();
         }
         if (!miss.logged) {

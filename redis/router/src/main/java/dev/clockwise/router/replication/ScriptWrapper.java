@@ -12,20 +12,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Wraps a client's Lua script so that it reports the undeclared keys that it writes, and removes that report from replies.
- * The script keeps its line numbers. {@code wrapper.lua} has the other half. Routers run each other's wrapped scripts, so
- * the last argument and the note must keep their formats. Stateless.
+ * Wraps a client's Lua script so that it reports the undeclared keys that it writes, and removes that report from
+ * replies. Line numbers are preserved. The Lua side is in {@code wrapper.lua}. Routers run each other's wrapped
+ * scripts, so the formats of the extra argument and the report must not change.
  */
 public final class ScriptWrapper {
     private static final String SUFFIX = LuaSource.load("wrapper.lua");
 
-    /** Marks a note. It is secret, so that no stored value can look like one. */
+    /** Marks a report in a reply. It is random, so that no stored value can be mistaken for one. */
     private static final String TOKEN = UUID.randomUUID().toString().replace("-", "");
 
     private static final byte[] TOKEN_BYTES = TOKEN.getBytes(ISO_8859_1);
 
     /** The client's SHA, the number of the script's last line, the line of an error, and the keys in percent-encoding. */
-    private static final Pattern NOTE = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([^;]*+);");
+    private static final Pattern REPORT = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([^;]*+);");
 
     private static final Pattern SHA_IN_ERROR = Pattern.compile("(?<=script: |call to f_)[0-9a-f]{40}");
     private static final Pattern LINE_IN_ERROR = Pattern.compile("(?<=user_script: ?)\\d{1,9}");
@@ -87,8 +87,8 @@ public final class ScriptWrapper {
         reply.release();
         StringBuilder out = new StringBuilder();
         int copied = 0;
-        for (Matcher note = NOTE.matcher(text); note.find(copied); ) {
-            for (int comma = note.start(4), next; comma < note.end(4); comma = next) {
+        for (Matcher report = REPORT.matcher(text); report.find(copied); ) {
+            for (int comma = report.start(4), next; comma < report.end(4); comma = next) {
                 next = comma + 1;
                 while (text.charAt(next) != ',' && text.charAt(next) != ';') {
                     next++;
@@ -96,15 +96,15 @@ public final class ScriptWrapper {
                 written.add(URLDecoder.decode(text.substring(comma + 1, next), ISO_8859_1)
                         .getBytes(ISO_8859_1));
             }
-            int lineStart = text.lastIndexOf('\n', note.start()) + 1;
-            int lineEnd = text.indexOf("\r\n", note.end());
-            if (lineStart == note.start()) {
-                // The note is the first of two elements, and the second is the script's reply.
+            int lineStart = text.lastIndexOf('\n', report.start()) + 1;
+            int lineEnd = text.indexOf("\r\n", report.end());
+            if (lineStart == report.start()) {
+                // The report is the first of two elements, and the script's reply is the second.
                 out.append(text, copied, text.lastIndexOf("*2\r\n$", lineStart));
                 copied = lineEnd + 2;
             } else {
-                String error = text.substring(lineStart, note.start()) + text.substring(note.end(), lineEnd);
-                out.append(text, copied, lineStart).append(asUnwrapped(error, note));
+                String error = text.substring(lineStart, report.start()) + text.substring(report.end(), lineEnd);
+                out.append(text, copied, lineStart).append(asUnwrapped(error, report));
                 copied = lineEnd;
             }
         }
@@ -112,12 +112,12 @@ public final class ScriptWrapper {
                 out.append(text, copied, text.length()).toString().getBytes(ISO_8859_1));
     }
 
-    /** The server names the wrapped script, and the line of the wrapper that raised the error again. */
-    private static String asUnwrapped(String error, Matcher note) {
-        int lastLine = Integer.parseInt(note.group(2));
+    /** Replaces the wrapper's SHA and line number in an error with those of the client's script. */
+    private static String asUnwrapped(String error, Matcher report) {
+        int lastLine = Integer.parseInt(report.group(2));
         return LINE_IN_ERROR
-                .matcher(withSha(error, note.group(1)))
-                .replaceAll(line -> Integer.parseInt(line.group()) > lastLine ? note.group(3) : line.group());
+                .matcher(withSha(error, report.group(1)))
+                .replaceAll(line -> Integer.parseInt(line.group()) > lastLine ? report.group(3) : line.group());
     }
 
     /** Returns a server's error with the client's SHA in place of the wrapped script's. */

@@ -6,11 +6,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What copies and polls have shown about the servers: which are full, and whose dumps others cannot read. Thread-safe. */
+/** Tracks which servers are at {@code maxmemory}, and which have a DUMP format that others cannot read. Thread-safe. */
 final class ServerConditions {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConditions.class);
 
-    /** A server at its limit is full and not full by turns, so the log names it once for each version. */
+    /**
+     * Limits the warning to once per server and version, because a server at its limit alternates between full and not
+     * full.
+     */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     private final Set<String> full = ConcurrentHashMap.newKeySet();
@@ -42,7 +45,10 @@ final class ServerConditions {
         return copiedByElements.contains(source.server());
     }
 
-    /** Forgets the formats, and the servers that have left. A server that was upgraded rejoins under a new version. */
+    /**
+     * Resets the format information, because an upgraded server rejoins under a new version, and removes servers that
+     * have left.
+     */
     void onNewVersion(Set<String> servers) {
         logged.clear();
         copiedByElements.clear();

@@ -4,8 +4,8 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,204 +17,214 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One take at a source (K3), and one put at each target of its keys (K4). For one use, in one event loop. */
+/**
+ * Copies a batch of keys from a source to their replicas. The keys are read together with an increasing sequence
+ * number, and a replica applies a key only if that number is newer than the last one it saw for the key (rules K3 and
+ * K4). Single-use, and confined to one event loop.
+ */
 final class Transfer {
 
-    /** A key on its way. It hears of its end once. */
+    /** A key being copied. Exactly one of its callbacks is called. */
     abstract static class Item {
 
         final byte[] key;
 
-        /** So many puts have no reply yet. */
-        private int open;
+        private int pendingWrites;
 
-        private @Nullable Throwable problem;
+        private @Nullable Throwable firstFailure;
         private int replicas;
         private int bytes;
-        private boolean ended;
+        private boolean completed;
 
         Item(byte[] key) {
             this.key = key;
         }
 
-        /** All targets have the key, which has so many bytes. So many of them are in sync. */
-        abstract void copied(int inSyncReplicas, int size);
+        /** Called when all targets have the key, with the number of in-sync targets and the value's size in bytes. */
+        abstract void onCopied(int inSyncReplicas, int size);
 
-        /** A server has failed. Others may have the key. */
-        abstract void failed(Throwable cause);
+        /** Called when a server has failed. Other targets may still have received the key. */
+        abstract void onFailed(Throwable cause);
 
-        private void answered(@Nullable Throwable failure) {
-            problem = problem == null ? failure : problem;
-            if (--open == 0) {
-                end(problem);
+        private void onWriteDone(@Nullable Throwable failure) {
+            firstFailure = firstFailure == null ? failure : firstFailure;
+            if (--pendingWrites == 0) {
+                complete(firstFailure);
             }
         }
 
-        private void end(@Nullable Throwable failure) {
-            if (ended) {
+        private void complete(@Nullable Throwable failure) {
+            if (completed) {
                 return;
             }
-            ended = true;
+            completed = true;
             if (failure == null) {
-                copied(replicas, bytes);
+                onCopied(replicas, bytes);
             } else {
-                failed(failure);
+                onFailed(failure);
             }
         }
     }
 
     /** The arguments for one target. */
-    private static final class Put {
+    private static final class TargetBatch {
 
         final List<Item> items = new ArrayList<>();
         final List<byte[]> strings = new ArrayList<>();
         final List<byte[]> others = new ArrayList<>();
     }
 
-    private final Membership under;
+    private final Membership membership;
     private final Holder source;
-    private final Function<Holder, NodeClient> links;
-    private final ReplicaSet set;
-    private final boolean refilledOnly;
+    private final Function<Holder, NodeClient> clients;
+    private final ReplicaSet replicaSet;
+    private final boolean resyncOnly;
     private final ServerConditions conditions;
     private final boolean byElements;
 
-    /** {@code set} is only borrowed. The targets are all replicas, or only those that are refilled. */
+    /**
+     * Creates a transfer to all replicas, or only to those being resynced. {@code replicaSet} is used as scratch space.
+     */
     Transfer(
-            Membership under,
+            Membership membership,
             Holder source,
-            Function<Holder, NodeClient> links,
-            ReplicaSet set,
-            boolean refilledOnly,
+            Function<Holder, NodeClient> clients,
+            ReplicaSet replicaSet,
+            boolean resyncOnly,
             ServerConditions conditions) {
-        this.under = under;
+        this.membership = membership;
         this.source = source;
-        this.links = links;
-        this.set = set;
-        this.refilledOnly = refilledOnly;
+        this.clients = clients;
+        this.replicaSet = replicaSet;
+        this.resyncOnly = resyncOnly;
         this.conditions = conditions;
         this.byElements = conditions.needsElements(source);
     }
 
-    /** Takes distinct keys over a link to the source, and puts them. */
-    void run(NodeClient from, List<? extends Item> all) {
-        for (int start = 0; start < all.size(); start += NodeScript.MOST_KEYS) {
-            take(from, all.subList(start, Math.min(all.size(), start + NodeScript.MOST_KEYS)));
+    /** Reads distinct keys from the source and writes them to their targets. */
+    void run(NodeClient sourceClient, List<? extends Item> all) {
+        for (int start = 0; start < all.size(); start += ReplicationScript.MAX_BATCH_KEYS) {
+            readFromSource(
+                    sourceClient, all.subList(start, Math.min(all.size(), start + ReplicationScript.MAX_BATCH_KEYS)));
         }
     }
 
-    private void take(NodeClient from, List<? extends Item> unordered) {
+    private void readFromSource(NodeClient sourceClient, List<? extends Item> unordered) {
         List<Item> items = new ArrayList<>(unordered);
         int hinted = 0;
-        for (int i = 0; under.hintsSince() != 0 && i < items.size(); i++) {
-            if (set.load(under, items.get(i).key).needsHint()) {
-                Collections.swap(items, i, hinted++); // K10
+        for (int i = 0; membership.hintsSince() != 0 && i < items.size(); i++) {
+            if (replicaSet.load(membership, items.get(i).key).needsHint()) {
+                Collections.swap(items, i, hinted++); // the script records the leading keys as hints (rule K10)
             }
         }
         List<byte[]> arguments = new ArrayList<>(1 + items.size());
-        arguments.add(Words.word(hinted));
+        arguments.add(RespConversions.toArgument(hinted));
         items.forEach(item -> arguments.add(item.key));
-        CompletableFuture<?> unused = NodeScript.call(
-                        from, byElements ? "take-elements" : "take", under, source, arguments)
+        CompletableFuture<?> unused = ReplicationScript.call(
+                        sourceClient, byElements ? "take-elements" : "take", membership, source, arguments)
                 .thenAccept(reply -> {
-                    List<Value> taken = ((Value.Values) reply).values();
-                    put(items, ((Value.Number) taken.get(0)).number(), ((Value.Values) taken.get(1)).values());
+                    List<Value> result = ((Value.Values) reply).values();
+                    writeToTargets(
+                            items, ((Value.Number) result.get(0)).number(), ((Value.Values) result.get(1)).values());
                 })
-                .whenComplete((done, problem) -> {
-                    if (problem != null) {
-                        RuntimeException named = named(problem, items.get(0).key);
-                        items.forEach(item -> item.end(named));
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        RuntimeException described = describeReadFailure(error, items.get(0).key);
+                        items.forEach(item -> item.complete(described));
                     }
                 });
     }
 
-    /** Only the first key of a take can be too large for its reply. */
-    private RuntimeException named(Throwable problem, byte[] first) {
-        StepException failed = StepException.of(problem);
+    /** Describes a failed read. A TOOLARGE reply is always caused by the batch's first key. */
+    private RuntimeException describeReadFailure(Throwable error, byte[] first) {
+        ReplicationException failed = ReplicationException.of(error);
         return failed.text().startsWith("TOOLARGE ")
-                ? new StepException(
+                ? new ReplicationException(
                         failed.kind(),
-                        "key " + Wording.key(first, 0, first.length) + " at " + source
+                        "key " + Formatting.key(first, 0, first.length) + " at " + source
                                 + " is too large to be copied: shrink it there, or raise -Xmx")
-                : StepException.at(source, problem);
+                : ReplicationException.withHolder(source, error);
     }
 
-    private void put(List<Item> items, long number, List<Value> values) {
-        Map<String, Put> puts = new LinkedHashMap<>();
+    private void writeToTargets(List<Item> items, long sequence, List<Value> values) {
+        Map<String, TargetBatch> batches = new LinkedHashMap<>();
         for (int i = 0; i < values.size(); i++) {
             Item item = items.get(i);
-            item.open = 1;
-            set.load(under, item.key);
-            for (int h = 0; h < set.size(); h++) {
-                Holder target = set.holder(h);
-                if ((refilledOnly ? set.isRefilled(h) : target.takesWrites())
+            item.pendingWrites = 1;
+            replicaSet.load(membership, item.key);
+            for (int h = 0; h < replicaSet.size(); h++) {
+                Holder target = replicaSet.holder(h);
+                if ((resyncOnly ? replicaSet.needsResync(h) : target.receivesWrites())
                         && !target.server().equals(source.server())) {
-                    add(puts.computeIfAbsent(target.server(), none -> new Put()), item, values.get(i));
-                    item.replicas += set.isRefilled(h) ? 0 : 1;
+                    add(batches.computeIfAbsent(target.server(), none -> new TargetBatch()), item, values.get(i));
+                    item.replicas += replicaSet.needsResync(h) ? 0 : 1;
                 }
             }
         }
-        puts.forEach((server, put) -> send(Objects.requireNonNull(under.at(server)), number, put));
+        batches.forEach((server, batch) -> send(Objects.requireNonNull(membership.holderAt(server)), sequence, batch));
         for (int i = 0; i < items.size(); i++) {
             if (i < values.size()) {
-                items.get(i).answered(null);
+                items.get(i).onWriteDone(null);
             } else {
-                items.get(i).end(new StepException(StepException.Kind.AGAIN, "the take was full"));
+                items.get(i).complete(new ReplicationException(ReplicationException.Kind.RETRY, "the batch was full"));
             }
         }
     }
 
-    private static void add(Put put, Item item, Value value) {
+    private static void add(TargetBatch batch, Item item, Value value) {
         byte[] bytes;
         if (value instanceof Value.Values parts) {
             bytes = ((Value.Text) parts.values().get(2)).bytes();
-            put.others.add(item.key);
-            put.others.add(((Value.Text) parts.values().get(0)).bytes());
-            put.others.add(Words.word(((Value.Number) parts.values().get(1)).number()));
-            put.others.add(bytes);
+            batch.others.add(item.key);
+            batch.others.add(((Value.Text) parts.values().get(0)).bytes());
+            batch.others.add(
+                    RespConversions.toArgument(((Value.Number) parts.values().get(1)).number()));
+            batch.others.add(bytes);
         } else {
             bytes = ((Value.Text) value).bytes();
-            put.strings.add(item.key);
-            put.strings.add(bytes);
+            batch.strings.add(item.key);
+            batch.strings.add(bytes);
         }
-        put.items.add(item);
+        batch.items.add(item);
         item.bytes = bytes.length;
-        item.open++;
+        item.pendingWrites++;
     }
 
-    private void send(Holder target, long number, Put put) {
-        List<byte[]> arguments = new ArrayList<>(3 + put.strings.size() + put.others.size());
-        arguments.add(Words.word(source.member().incarnation()));
-        arguments.add(Words.word(number));
-        arguments.add(Words.word(put.strings.size() / 2));
-        arguments.addAll(put.strings);
-        arguments.addAll(put.others);
-        List<Item> items = put.items;
-        CompletableFuture<?> unused = NodeScript.call(links.apply(target), "put", under, target, arguments)
-                .whenComplete((full, problem) -> {
+    private void send(Holder target, long sequence, TargetBatch batch) {
+        List<byte[]> arguments = new ArrayList<>(3 + batch.strings.size() + batch.others.size());
+        arguments.add(RespConversions.toArgument(source.member().incarnation()));
+        arguments.add(RespConversions.toArgument(sequence));
+        arguments.add(RespConversions.toArgument(batch.strings.size() / 2));
+        arguments.addAll(batch.strings);
+        arguments.addAll(batch.others);
+        List<Item> items = batch.items;
+        CompletableFuture<?> unused = ReplicationScript.call(
+                        clients.apply(target), "put", membership, target, arguments)
+                .whenComplete((full, error) -> {
                     if (full instanceof Value.Number flag) {
                         conditions.setFull(target, flag.number() == 1);
                     }
-                    RuntimeException named = problem == null ? null : StepException.at(target, explained(problem));
-                    items.forEach(item -> item.answered(named));
+                    RuntimeException described =
+                            error == null ? null : ReplicationException.withHolder(target, handleFormatError(error));
+                    items.forEach(item -> item.onWriteDone(described));
                 });
     }
 
-    /** A target that cannot read the source's dumps gets the keys again, by elements. */
-    private Throwable explained(Throwable problem) {
-        if (StepException.of(problem).kind() != StepException.Kind.FORMAT) {
-            return problem;
+    /** Switches to copying element by element if a target cannot read the source's DUMP format. */
+    private Throwable handleFormatError(Throwable error) {
+        if (ReplicationException.of(error).kind() != ReplicationException.Kind.FORMAT) {
+            return error;
         }
         conditions.useElements(source);
         return byElements
-                ? new StepException(
-                        StepException.Kind.REFUSED,
+                ? new ReplicationException(
+                        ReplicationException.Kind.REFUSED,
                         "it cannot store key "
-                                + StepException.of(problem)
+                                + ReplicationException.of(error)
                                         .text()
                                         .substring("FORMAT".length())
                                         .strip() + " of " + source + ", whose type or features cannot be copied by"
                                 + " elements: run the same server version on both")
-                : new StepException(StepException.Kind.AGAIN, "it has another DUMP format");
+                : new ReplicationException(ReplicationException.Kind.RETRY, "it has another DUMP format");
     }
 }

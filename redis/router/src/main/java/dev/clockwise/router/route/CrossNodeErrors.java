@@ -13,43 +13,45 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The errors for keys that must be at one node and are not. */
+/** Builds the CROSSNODE errors for keys that must be on one node but are not. */
 public final class CrossNodeErrors {
-    private static final int SHOWN_BYTES = 64;
+    private static final int MAX_KEY_BYTES = 64;
 
-    private static final int SHOWN_KEYS = 4;
+    private static final int MAX_LISTED_KEYS = 4;
 
-    private static final String MANUAL = "; docs/frameworks.md has the setting for each framework";
+    private static final String DOC_HINT = "; docs/frameworks.md has the setting for each framework";
 
     private CrossNodeErrors() {}
 
-    /** For the keys of one command, with the node of each. */
+    /** Returns the error for a command, given the node of each key. */
     static RefusedException inCommand(
             RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
-        String where = listed(request, keys, i -> " at " + nodes.get(i).id());
-        String what = nodes.stream().distinct().count() == 1
-                ? "are at one node by chance only (" + where + "), and the next topology may part them"
-                : "live at several nodes (" + where + ")";
-        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + what + ": " + remedy(table)
-                + ", or send a command for each" + MANUAL);
+        String locations = listKeys(request, keys, i -> " at " + nodes.get(i).id());
+        String explanation = nodes.stream().distinct().count() == 1
+                ? "are on one node only by chance (" + locations + "), and a topology change may separate them"
+                : "are on different nodes (" + locations + ")";
+        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": " + remedy(table)
+                + ", or send a command for each" + DOC_HINT);
     }
 
-    /** For a command whose keys are not at the node of its transaction. */
+    /** Returns the error for a command whose keys are not on its transaction's node. */
     static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
-        return new RefusedException("CROSSNODE a transaction has one node, " + pinned.id() + ", and a key of '"
-                + spec.name() + "' lives at " + other.id() + ": " + remedy(table)
-                + ", or use a pipeline without MULTI (redis-py: transaction=False)" + MANUAL);
+        return new RefusedException("CROSSNODE this transaction runs on " + pinned.id() + ", but a key of '"
+                + spec.name() + "' is on " + other.id() + ": " + remedy(table)
+                + ", or use a pipeline without MULTI (redis-py: transaction=False)" + DOC_HINT);
     }
 
-    /** Lists the first keys of a request, each followed by its place. */
-    public static String listed(Request request, KeyPositions keys, IntFunction<String> place) {
-        return IntStream.range(0, Math.min(SHOWN_KEYS, keys.size()))
-                .mapToObj(i -> shown(request, keys.argument(i)) + place.apply(i))
+    /** Lists the first keys of a request, each followed by its location. */
+    public static String listKeys(Request request, KeyPositions keys, IntFunction<String> location) {
+        return IntStream.range(0, Math.min(MAX_LISTED_KEYS, keys.size()))
+                .mapToObj(i -> formatKey(request, keys.argument(i)) + location.apply(i))
                 .collect(Collectors.joining(
-                        ", ", "", keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : ""));
+                        ", ",
+                        "",
+                        keys.size() > MAX_LISTED_KEYS ? " and " + (keys.size() - MAX_LISTED_KEYS) + " more" : ""));
     }
 
-    /** What brings keys together. */
+    /** Returns advice on how to co-locate keys under the current placement. */
     private static String remedy(RoutingTable table) {
         HashTag tag =
                 table.placement().hasPositions() ? table.placement().keyHash().tag() : null;
@@ -59,10 +61,10 @@ public final class CrossNodeErrors {
                 : "give them the same " + tag.open() + "tag" + tag.close();
     }
 
-    private static String shown(Request request, int argument) {
+    private static String formatKey(Request request, int argument) {
         ByteBuf key = request.argument(argument);
         String text =
-                key.toString(key.readerIndex(), Math.min(SHOWN_BYTES, key.readableBytes()), StandardCharsets.UTF_8);
-        return text.replaceAll("\\p{Cntrl}", "?") + (key.readableBytes() > SHOWN_BYTES ? "…" : "");
+                key.toString(key.readerIndex(), Math.min(MAX_KEY_BYTES, key.readableBytes()), StandardCharsets.UTF_8);
+        return text.replaceAll("\\p{Cntrl}", "?") + (key.readableBytes() > MAX_KEY_BYTES ? "…" : "");
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.router.route;
 
 import java.util.Locale;
 
-/** Why keys are unavailable, or at risk of becoming so. The labels are offered in metrics and JSON. */
+/** Why keys are unavailable or at risk. The labels appear in metrics and JSON, and must not change. */
 public enum HealthCause {
     /** The router cannot connect to a node. */
     NODE_DOWN,
@@ -28,7 +28,7 @@ public enum HealthCause {
     CLUSTER_DOWN,
     /** A seed belongs to another Redis Cluster. */
     FOREIGN_SEED,
-    /** A Sentinel cannot be asked. */
+    /** A Sentinel cannot be queried. */
     SENTINEL_UNREACHABLE,
     /** The Sentinels of a node name different primaries. */
     SENTINEL_DISAGREEMENT;

@@ -1,10 +1,10 @@
 package dev.clockwise.router.route;
 
-/** A request must wait. Nothing of it was sent or noted, so it can be served again. */
+/** Signals that a request must wait. Nothing was sent or recorded, so the request can be executed again later. */
 public final class HeldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** It has no stack trace, so it is cheap. */
+    /** Creates the exception without a stack trace, which keeps it cheap. */
     public HeldException() {
         super(null, null, false, false);
     }

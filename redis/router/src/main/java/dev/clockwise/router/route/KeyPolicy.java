@@ -3,22 +3,31 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.RoutingTable;
 
-/** Says who serves a key now: its owner, another node, or nobody. Only the {@link Planner} asks. Thread-safe. */
+/**
+ * Decides which node currently serves a key: its owner, another node, or none. Used by the {@link RoutePlanner}.
+ * Thread-safe.
+ */
 public interface KeyPolicy {
 
     /** How a command uses a key. */
     enum Use {
-        /** It only reads. */
+        /** The command only reads. */
         READ,
-        /** It may write. */
+        /** The command may write. */
         WRITE,
-        /** It stays at one node for a while: a transaction, or a command that blocks. */
-        STAY
+        /** The command stays on one node for some time, as a transaction or blocking command does. */
+        PINNED
     }
 
-    /** Whether the owner serves this key, the first {@code length} bytes of an array, in the plain way. Asked for each key, so it must not allocate. */
+    /**
+     * Returns whether the owner serves the key in the first {@code length} bytes of an array without special handling.
+     * Called for every key, so it must not allocate.
+     */
     boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length);
 
-    /** Who serves any other key. This must change nothing, because another key of the command may still be refused. */
+    /**
+     * Routes a key that needs special handling. Must have no side effects, because another key of the command may still
+     * be rejected.
+     */
     Route route(RoutingTable table, Node owner, byte[] key, Use use);
 }

@@ -1,23 +1,20 @@
 package dev.clockwise.router.route;
 
-/** Which keys one command may have that is not cut by its keys. A topology of one node accepts all. */
+/** Which keys may be combined in a command that cannot be split. A single-node topology accepts any keys. */
 public enum MultiKeyRule {
-    /**
-     * Those at one position: with the same hash tag, or the same key. Such keys stay together whatever becomes of the
-     * topology.
-     */
+    /** Keys with the same hash tag, which stay together through any topology change. */
     SAME_TAG("same-tag"),
-    /** Those at one node, too, if only by chance: a change of the topology may part them. */
+    /** Any keys that are currently on the same node. A topology change may separate them. */
     SAME_NODE("same-node");
 
-    private final String word;
+    private final String configName;
 
-    MultiKeyRule(String word) {
-        this.word = word;
+    MultiKeyRule(String configName) {
+        this.configName = configName;
     }
 
-    /** What it is called in documents. */
-    public String word() {
-        return word;
+    /** Returns the rule's name in configuration files. */
+    public String configName() {
+        return configName;
     }
 }

@@ -7,16 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The channels of keyspace notifications. Names are strings with one character for each byte. */
+/** Parses the channels of keyspace notifications. Channel names are decoded as ISO-8859-1. */
 public final class Notifications {
 
     /**
-     * A mover publishes the version of its hold here, at each source and target, just before the switch. That separates
-     * the notifications of the copy from those after the switch.
+     * Just before the cutover, the mover publishes the hold's version to this channel on every source and target. The
+     * message separates notifications caused by copying from those after the cutover.
      */
-    public static final String SWITCH_CHANNEL = "clockwise:switch";
+    public static final String CUTOVER_CHANNEL = "clockwise:switch";
 
-    /** The last four kinds are those of Redis 8.8 for the fields of hashes. The groups are the kind and the database. */
+    /** Captures the kind and the database. The last four kinds are the hash field notifications of Redis 8.8. */
     private static final Pattern CHANNEL =
             Pattern.compile("__(keyspace|keyevent|subkeyspace|subkeyevent|subkeyspaceitem|subkeyspaceevent)@(\\d+)__:");
 
@@ -24,12 +24,12 @@ public final class Notifications {
 
     private Notifications() {}
 
-    /** Whether each server publishes on this channel by itself, about its own keys. */
+    /** Returns whether a channel carries keyspace notifications. */
     public static boolean isChannel(String channel) {
         return channel.startsWith("__") && CHANNEL.matcher(channel).lookingAt();
     }
 
-    /** The key that a message is about; null if it is no notification of database 0. */
+    /** Returns the key of a notification, or null if the message is not a notification for database 0. */
     public static byte @Nullable [] keyOf(String channel, Supplier<byte[]> payload) {
         if (!channel.startsWith("__")) {
             return null;
@@ -41,15 +41,15 @@ public final class Notifications {
         String rest = channel.substring(prefix.end());
         return switch (prefix.group(1)) {
             case "keyevent" -> payload.get();
-            case "subkeyevent" -> behindItsLength(payload.get());
+            case "subkeyevent" -> parseLengthPrefixedKey(payload.get());
             case "subkeyspaceitem" -> rest.split("\n", 2)[0].getBytes(StandardCharsets.ISO_8859_1);
             case "subkeyspaceevent" -> rest.substring(rest.indexOf('|') + 1).getBytes(StandardCharsets.ISO_8859_1);
             default -> rest.getBytes(StandardCharsets.ISO_8859_1);
         };
     }
 
-    /** From {@code LENGTH:KEY|FIELDS}. */
-    private static byte[] behindItsLength(byte[] payload) {
+    /** Extracts the key from {@code LENGTH:KEY|FIELDS}. */
+    private static byte[] parseLengthPrefixedKey(byte[] payload) {
         Matcher length = LENGTH.matcher(new String(payload, StandardCharsets.ISO_8859_1));
         return length.lookingAt()
                 ? Arrays.copyOfRange(

@@ -1,15 +1,15 @@
 package dev.clockwise.router.route;
 
-/** A request cannot be served, and nothing of it was sent. */
+/** Thrown when a request is rejected before anything has been sent. */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** A refusal with the error that the client gets. */
+    /** Creates the exception with the error for the client. */
     public RefusedException(String error) {
         super(error, null, false, false);
     }
 
-    /** The error, with its code as the first word. */
+    /** Returns the error, starting with its prefix. */
     public String error() {
         return String.valueOf(getMessage());
     }

@@ -5,35 +5,35 @@ import dev.clockwise.router.node.NodeConnection;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The answer of a {@link KeyPolicy} for one key. */
+/** The decision of a {@link KeyPolicy} for one key. */
 public sealed interface Route {
 
     /**
-     * A node serves it.
+     * The key is served by a node.
      *
-     * @param node that node
-     * @param followUp null for nothing
+     * @param node the serving node
+     * @param followUp additional work, or null
      */
     record To(Node node, @Nullable FollowUp followUp) implements Route {}
 
-    /** Work that belongs to a command. The client's reply waits for it, and is its error if it fails. */
+    /** Additional work for a command. The client's reply waits for it, and is replaced by its error if it fails. */
     interface FollowUp {
-        /** Begins right after the command is sent on this connection. */
-        CompletionStage<?> after(NodeConnection connection);
+        /** Called immediately after the command is sent on the connection. */
+        CompletionStage<?> afterSend(NodeConnection connection);
     }
 
     /**
-     * Nobody serves it now.
+     * The key is unavailable.
      *
-     * @param node the node at fault; {@link Node#NONE} if it is no single node
-     * @param error what the client gets
+     * @param node the responsible node, or {@link Node#NONE} if there is no single one
+     * @param error the error for the client
      */
     record Refused(HealthCause cause, Node node, String error) implements Route {}
 
     /**
-     * The command must wait for the next table.
+     * The command must wait for the next routing table.
      *
-     * @param onTimeout the refusal that follows unless a fault ends soon; null if the wait is planned
+     * @param onTimeout the rejection that follows if a failure is not resolved soon; null for a planned wait
      */
     record Held(@Nullable Refused onTimeout) implements Route {}
 }

@@ -22,24 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the primary that some Sentinels watch, for all connections of a process to it. It listens to every Sentinel, acts
- * on the first that reports a switch, and asks them all each second. Within one replication group the highest
- * epoch decides, and otherwise the majority.
+ * Tracks the primary that a set of Sentinels monitors, on behalf of all connections to it. It subscribes to every
+ * Sentinel, acts on the first failover event, and also polls them all once per second. Within one replication group the
+ * highest epoch wins; otherwise the majority does.
  *
- * <p>It works in one event loop. {@link #join}, {@link #leave}, {@link #status} and {@link #primary} are thread-safe.
+ * <p>Runs in one event loop. {@link #register}, {@link #unregister}, {@link #status} and {@link #primary} are
+ * thread-safe.
  */
 final class SentinelGroup implements PrimaryTracker {
 
-    /** The event of a Sentinel that refuses the subscription. */
-    static final String DEAF = "deaf";
+    /** A synthetic event for a Sentinel that rejects PSUBSCRIBE. */
+    static final String SUBSCRIBE_REJECTED_EVENT = "deaf";
 
     private static final Logger LOG = LoggerFactory.getLogger(SentinelGroup.class);
-    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_QUERY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long STRAGGLER_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** If most Sentinels name another server with an old epoch for so many rounds, they were set up anew. */
+    /**
+     * If a majority reports another primary with an old epoch for this many polls, the Sentinels are assumed to have
+     * been reconfigured.
+     */
     private static final int RESET_ROUNDS = 5;
 
     /** After a failover the Sentinels need about two seconds to agree, so a shorter disagreement is not reported. */
@@ -48,7 +52,7 @@ final class SentinelGroup implements PrimaryTracker {
     private final SentinelAddress address;
     private final EventLoop loop;
     private final List<SentinelLink> links;
-    private final Map<Follower, EventLoop> followers = new LinkedHashMap<>();
+    private final Map<FailoverListener, EventLoop> listeners = new LinkedHashMap<>();
 
     /** The reason for each Sentinel whose last query has failed. */
     private final Map<SentinelLink, String> unreachable = new ConcurrentHashMap<>();
@@ -62,28 +66,28 @@ final class SentinelGroup implements PrimaryTracker {
     private volatile @Nullable Server primary;
     private boolean polling;
     private boolean held;
-    private long holds;
+    private long latestHoldId;
 
-    private long askedAt;
+    private long queriedAtNanos;
     private int outvotedRounds;
-    private int mostSentinels;
+    private int maxSentinels;
     private boolean warned;
 
-    /** The first round of questions. It ends with the primary, or fails with the reason. */
-    private @Nullable CompletableFuture<Server> search;
+    /** The initial discovery of the primary. */
+    private @Nullable CompletableFuture<Server> discovery;
 
     SentinelGroup(SentinelAddress address, EventLoop loop, Dialer dialer) {
         this.address = address;
         this.loop = loop;
         this.links = address.sentinels().stream()
-                .map(sentinel -> new SentinelLink(sentinel, address.name(), dialer, this::heard))
+                .map(sentinel -> new SentinelLink(sentinel, address.name(), dialer, this::onEvent))
                 .toList();
-        this.mostSentinels = links.size();
+        this.maxSentinels = links.size();
     }
 
     @Override
-    public synchronized boolean join(Follower follower, EventLoop its) {
-        followers.put(follower, its);
+    public synchronized boolean register(FailoverListener listener, EventLoop listenerLoop) {
+        listeners.put(listener, listenerLoop);
         if (!polling) {
             polling = true;
             pollLater();
@@ -92,57 +96,60 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     @Override
-    public synchronized void leave(Follower follower) {
-        followers.remove(follower);
+    public synchronized void unregister(FailoverListener listener) {
+        listeners.remove(listener);
     }
 
     SentinelStatus status() {
         return new SentinelStatus(unreachable.values().stream().sorted().toList(), disagreement);
     }
 
-    private synchronized void tell(Consumer<Follower> news) {
-        followers.forEach((follower, its) -> {
+    private synchronized void notifyListeners(Consumer<FailoverListener> event) {
+        listeners.forEach((listener, listenerLoop) -> {
             try {
-                its.execute(() -> news.accept(follower));
+                listenerLoop.execute(() -> event.accept(listener));
             } catch (RejectedExecutionException afterClose) {
-                // Its connections are gone.
+                // The listener's event loop has shut down.
             }
         });
     }
 
-    /** The primary for a new connection. That may be needed because the old one has failed, so the Sentinels are asked too. */
+    /**
+     * Returns the primary for a new connection. Also queries the Sentinels, because a reconnect may indicate a
+     * failover.
+     */
     @Override
     public CompletableFuture<Server> primary() {
         Server known = primary;
         if (known == null) {
-            return CompletableFuture.completedFuture(this).thenComposeAsync(SentinelGroup::find, loop);
+            return CompletableFuture.completedFuture(this).thenComposeAsync(SentinelGroup::discover, loop);
         }
         loop.execute(() -> {
-            if (loop.ticker().nanoTime() - askedAt >= SOON_NANOS) {
-                askAll();
+            if (loop.ticker().nanoTime() - queriedAtNanos >= MIN_QUERY_INTERVAL_NANOS) {
+                queryAll();
             }
         });
         return CompletableFuture.completedFuture(known);
     }
 
     /** Waits for all Sentinels, but only briefly once a majority agrees. */
-    private CompletableFuture<Server> find() {
+    private CompletableFuture<Server> discover() {
         Server known = primary;
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        if (search != null && !search.isDone()) {
-            return search;
+        if (discovery != null && !discovery.isDone()) {
+            return discovery;
         }
         CompletableFuture<Server> found = new CompletableFuture<>();
-        search = found;
-        List<CompletableFuture<SentinelAnswer>> answers = askAll();
+        discovery = found;
+        List<CompletableFuture<SentinelAnswer>> answers = queryAll();
         Runnable decide = () -> {
             if (found.isDone()) {
                 return;
             }
             List<SentinelAnswer> received = received(answers);
-            noteDisagreement(received, 1);
+            recordDisagreement(received, 1);
             SentinelAnswer.elect(received).ifPresent(this::follow);
             Server best = primary;
             if (best != null) {
@@ -150,16 +157,16 @@ final class SentinelGroup implements PrimaryTracker {
             } else {
                 found.completeExceptionally(new IllegalStateException(
                         received.isEmpty()
-                                ? "no Sentinel names its primary; " + whyNot(answers)
+                                ? "no Sentinel names its primary; " + describeFailures(answers)
                                 : "its Sentinels disagree, without a majority: " + disagreement));
             }
         };
         for (CompletableFuture<SentinelAnswer> answer : answers) {
             CompletableFuture<?> unused = answer.thenRun(
-                    () -> majority(received(answers)).ifPresent(agreed -> after(STRAGGLER_NANOS, decide)));
+                    () -> majority(received(answers)).ifPresent(agreed -> schedule(STRAGGLER_WAIT_NANOS, decide)));
         }
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, problem) -> decide.run());
+                .whenComplete((done, error) -> decide.run());
         return found;
     }
 
@@ -175,35 +182,35 @@ final class SentinelGroup implements PrimaryTracker {
         return SentinelAnswer.elect(answers).filter(best -> best.votesIn(answers) > links.size() / 2);
     }
 
-    /** A refusal says more than a Sentinel that is down. */
-    private String whyNot(List<CompletableFuture<SentinelAnswer>> failed) {
+    /** Describes the most informative failure, preferring a rejection over an unreachable Sentinel. */
+    private String describeFailures(List<CompletableFuture<SentinelAnswer>> failed) {
         List<Throwable> problems = failed.stream()
-                .map(answer -> answer.handle((none, problem) -> problem).join())
+                .map(answer -> answer.handle((none, error) -> error).join())
                 .toList();
-        int telling = IntStream.range(0, links.size())
+        int bestIndex = IntStream.range(0, links.size())
                 .filter(i -> SentinelLink.isRefusal(problems.get(i)))
                 .findFirst()
                 .orElse(0);
-        return links.get(telling).why(problems.get(telling));
+        return links.get(bestIndex).describeFailure(problems.get(bestIndex));
     }
 
-    private void after(long nanos, Runnable task) {
+    private void schedule(long nanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void pollLater() {
-        after(ROUND_NANOS, () -> {
+        schedule(POLL_INTERVAL_NANOS, () -> {
             if (!stopIfUnused()) {
                 pollLater();
                 if (primary != null) {
-                    tallyRound(askAll());
+                    tallyRound(queryAll());
                 }
             }
         });
     }
 
     private synchronized boolean isUnused() {
-        return followers.isEmpty();
+        return listeners.isEmpty();
     }
 
     private synchronized boolean stopIfUnused() {
@@ -216,36 +223,37 @@ final class SentinelGroup implements PrimaryTracker {
         return !polling;
     }
 
-    private List<CompletableFuture<SentinelAnswer>> askAll() {
-        askedAt = loop.ticker().nanoTime();
+    private List<CompletableFuture<SentinelAnswer>> queryAll() {
+        queriedAtNanos = loop.ticker().nanoTime();
         List<CompletableFuture<SentinelAnswer>> answers =
-                links.stream().map(SentinelLink::ask).toList();
+                links.stream().map(SentinelLink::query).toList();
         for (int i = 0; i < links.size(); i++) {
             SentinelLink link = links.get(i);
-            CompletableFuture<?> unused = answers.get(i).whenComplete((answer, problem) -> {
-                if (problem == null) {
-                    answered(link);
+            CompletableFuture<?> unused = answers.get(i).whenComplete((answer, error) -> {
+                if (error == null) {
+                    onSentinelReply(link);
                     consider(answer);
-                } else if (!isUnused() && unreachable.put(link, link.why(problem)) == null) {
+                } else if (!isUnused() && unreachable.put(link, link.describeFailure(error)) == null) {
                     LOG.warn(
-                            "a Sentinel of {} cannot be asked, so a failover can lose writes: {}",
+                            "a Sentinel of {} cannot be queried, so a failover can lose writes: {}",
                             address.name(),
-                            link.why(problem));
+                            link.describeFailure(error));
                 }
             });
         }
         return answers;
     }
 
-    private void answered(SentinelLink link) {
+    private void onSentinelReply(SentinelLink link) {
         if (unreachable.remove(link) != null && unreachable.isEmpty()) {
             LOG.info("all Sentinels of {} answer again", address.name());
         }
-        if (link.sentinels() > mostSentinels) {
-            mostSentinels = link.sentinels();
+        if (link.sentinelCount() > maxSentinels) {
+            maxSentinels = link.sentinelCount();
             LOG.warn(
-                    "{} Sentinels watch {}, but its address names {}: a failover that another leads can lose writes; name them all",
-                    mostSentinels,
+                    "{} Sentinels monitor {}, but its address lists {}: a failover led by an unlisted"
+                            + " Sentinel can lose writes; list them all",
+                    maxSentinels,
                     address.name(),
                     links.size());
         }
@@ -267,19 +275,21 @@ final class SentinelGroup implements PrimaryTracker {
 
     private void tallyRound(List<CompletableFuture<SentinelAnswer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, problem) -> {
+                .whenComplete((done, error) -> {
                     List<SentinelAnswer> received = received(answers);
-                    noteDisagreement(received, DISAGREEMENT_ROUNDS);
-                    Optional<SentinelAnswer> rival =
+                    recordDisagreement(received, DISAGREEMENT_ROUNDS);
+                    Optional<SentinelAnswer> majorityChoice =
                             majority(received).filter(best -> followed != null && !isFollowed(best, received));
-                    outvotedRounds = rival.isPresent() ? outvotedRounds + 1 : 0;
+                    outvotedRounds = majorityChoice.isPresent() ? outvotedRounds + 1 : 0;
                     if (outvotedRounds >= RESET_ROUNDS) {
-                        follow(rival.orElseThrow());
+                        follow(majorityChoice.orElseThrow());
                     }
                 });
     }
 
-    /** Returns whether the router has the epoch and the primary of this answer, in any Sentinel's spelling. */
+    /**
+     * Returns whether the router already follows this answer's epoch and primary, under any of the primary's addresses.
+     */
     private boolean isFollowed(SentinelAnswer answer, List<SentinelAnswer> all) {
         return followed != null
                 && answer.agreesWith(followed)
@@ -289,7 +299,7 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     /** Reports Sentinels that have differed from each other, or from the router, for this many rounds. */
-    private void noteDisagreement(List<SentinelAnswer> answers, int minRounds) {
+    private void recordDisagreement(List<SentinelAnswer> answers, int minRounds) {
         if (answers.stream()
                 .allMatch(answer -> answer.namesSamePrimary(followed == null ? answers.get(0) : followed))) {
             disagreementRounds = 0;
@@ -306,51 +316,55 @@ final class SentinelGroup implements PrimaryTracker {
         }
     }
 
-    private void heard(String channel, String text) {
-        String[] words = text.split(" ", -1);
-        if (channel.equals("+switch-master") && words.length == 5 && words[0].equals(address.name())) {
-            // A message about an earlier primary is late, or spells the host in another way. Then the answers decide.
-            if ((words[1] + ":" + words[2]).equals(String.valueOf(primary))) {
-                adopt(new Server(words[3], Integer.parseInt(words[4])));
+    private void onEvent(String channel, String text) {
+        String[] fields = text.split(" ", -1);
+        if (channel.equals("+switch-master") && fields.length == 5 && fields[0].equals(address.name())) {
+            // Ignore an event about an earlier primary, or one with a different host spelling; the query below resolves
+            // those.
+            if ((fields[1] + ":" + fields[2]).equals(String.valueOf(primary))) {
+                adopt(new Server(fields[3], Integer.parseInt(fields[4])));
             }
-            askAll();
+            queryAll();
         } else if (text.startsWith("master " + address.name() + " ")) {
             if (channel.equals("+failover-state-select-slave")) {
                 beginHold();
             } else if (channel.startsWith("-failover-abort-")) {
-                endHold(holds);
+                endHold(latestHoldId);
             }
-        } else if (channel.equals(DEAF) && !warned) {
+        } else if (channel.equals(SUBSCRIBE_REJECTED_EVENT) && !warned) {
             warned = true;
             LOG.warn(
                     "Sentinel {} sends no events, so a planned failover can lose writes: allow PSUBSCRIBE there", text);
         }
     }
 
-    /** The old primary says OK to writes for another second, and its successor will not get them. */
+    /**
+     * Pauses commands, because the old primary keeps acknowledging writes for about a second that its successor will
+     * not receive.
+     */
     private synchronized void beginHold() {
-        long hold = ++holds;
+        long holdId = ++latestHoldId;
         held = true;
-        tell(follower -> follower.hold(true));
-        after(HOLD_NANOS, () -> endHold(hold));
-        LOG.info("the Sentinels begin a failover of {}: its commands wait", address);
+        notifyListeners(listener -> listener.setPaused(true));
+        schedule(MAX_HOLD_NANOS, () -> endHold(holdId));
+        LOG.info("the Sentinels have started a failover of {}: pausing its commands", address);
     }
 
-    private synchronized void endHold(long hold) {
-        if (held && hold == holds) {
+    private synchronized void endHold(long holdId) {
+        if (held && holdId == latestHoldId) {
             held = false;
-            tell(follower -> follower.hold(false));
-            LOG.warn("the failover of {} has not switched: commands go to {} again", address, primary);
+            notifyListeners(listener -> listener.setPaused(false));
+            LOG.warn("the failover of {} did not complete: sending commands to {} again", address, primary);
         }
     }
 
-    private synchronized void adopt(Server now) {
+    private synchronized void adopt(Server newPrimary) {
         Server before = primary;
-        primary = now;
-        if (before != null && !before.equals(now)) {
+        primary = newPrimary;
+        if (before != null && !before.equals(newPrimary)) {
             held = false;
-            tell(Follower::switched);
-            LOG.info("the primary of {} is {} now, and no longer {}", address, now, before);
+            notifyListeners(FailoverListener::onPrimaryChanged);
+            LOG.info("the primary of {} is now {} (was {})", address, newPrimary, before);
         }
     }
 }

@@ -20,7 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The connection to one Sentinel. It carries that Sentinel's events, and questions about one primary. Used in one event loop. */
+/**
+ * The connection to one Sentinel, used for its events and for queries about one primary. Confined to one event loop.
+ */
 final class SentinelLink implements PushListener {
 
     private final NodeAddress address;
@@ -28,11 +30,11 @@ final class SentinelLink implements PushListener {
     private final Dialer dialer;
     private final BiConsumer<String, String> events;
     private @Nullable NodeConnection connection;
-    private int sentinels;
-    private CompletableFuture<SentinelAnswer> asked =
+    private int sentinelCount;
+    private CompletableFuture<SentinelAnswer> lastQuery =
             CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
 
-    /** {@code events} gets the channel and the text of each event. */
+    /** Creates a link. {@code events} receives the channel and payload of each event. */
     SentinelLink(NodeAddress address, String name, Dialer dialer, BiConsumer<String, String> events) {
         this.address = address;
         this.name = name;
@@ -40,58 +42,62 @@ final class SentinelLink implements PushListener {
         this.events = events;
     }
 
-    /** Asks, unless the last question is still open. */
-    CompletableFuture<SentinelAnswer> ask() {
-        if (asked.isDone()) {
-            NodeConnection open = open();
-            // The leader of a failover has the new epoch early. Until the end, only the second reply has the new
+    /** Queries the Sentinel, or returns the query that is already in flight. */
+    CompletableFuture<SentinelAnswer> query() {
+        if (lastQuery.isDone()) {
+            NodeConnection current = ensureConnected();
+            // During a failover, the leader reports the new epoch early, and only GET-MASTER-ADDR-BY-NAME has the new
             // address.
-            CompletableFuture<Value> master = NodeClient.over(open).ask("SENTINEL", "MASTER", name);
-            CompletableFuture<Value> server = NodeClient.over(open).ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
-            CompletableFuture<Value> replicas = NodeClient.over(open)
-                    .ask("SENTINEL", "REPLICAS", name)
+            CompletableFuture<Value> master = NodeClient.over(current).execute("SENTINEL", "MASTER", name);
+            CompletableFuture<Value> server =
+                    NodeClient.over(current).execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+            CompletableFuture<Value> replicas = NodeClient.over(current)
+                    .execute("SENTINEL", "REPLICAS", name)
                     .exceptionally(forbidden -> new Value.Nothing());
-            asked = CompletableFuture.allOf(master, server, replicas)
-                    .thenApply(done -> answer(master.join(), server.join(), replicas.join()));
+            lastQuery = CompletableFuture.allOf(master, server, replicas)
+                    .thenApply(done -> parseAnswer(master.join(), server.join(), replicas.join()));
         }
-        return asked;
+        return lastQuery;
     }
 
-    /** How many Sentinels watch the primary, by the last answer. */
-    int sentinels() {
-        return sentinels;
+    /** Returns the number of Sentinels that monitor the primary, according to the last reply. */
+    int sentinelCount() {
+        return sentinelCount;
     }
 
-    private NodeConnection open() {
-        NodeConnection open = connection;
-        if (open == null || open.isClosed()) {
-            String login = NodeAddress.text(
+    private NodeConnection ensureConnected() {
+        NodeConnection current = connection;
+        if (current == null || current.isClosed()) {
+            String login = NodeAddress.format(
                     address.toString(),
                     address.tls(),
                     Objects.requireNonNullElse(address.user(), ""),
                     Objects.requireNonNullElse(address.password(), ""));
             NodeConnection fresh = NodeConnection.exclusive(
                     Node.of("Sentinel").withAddress(login), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
-            fresh.listen(this);
+            fresh.setPushListener(this);
             CompletableFuture<?> unused = NodeClient.over(fresh)
-                    .ask("PSUBSCRIBE", "*")
-                    .exceptionally(problem -> {
-                        NodeClient.Failed failed = NodeClient.Failed.of(problem);
-                        if (failed.wasAnswered()) {
-                            events.accept(SentinelGroup.DEAF, address + " (" + Failure.shown(failed.error()) + ")");
+                    .execute("PSUBSCRIBE", "*")
+                    .exceptionally(throwable -> {
+                        NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
+                        if (failed.isErrorReply()) {
+                            events.accept(
+                                    SentinelGroup.SUBSCRIBE_REJECTED_EVENT,
+                                    address + " (" + Failure.sanitize(failed.error()) + ")");
                         }
                         return new Value.Nothing();
                     });
             connection = fresh;
             return fresh;
         }
-        return open;
+        return current;
     }
 
-    private SentinelAnswer answer(Value master, Value server, Value replicas) {
-        List<String> at = words(server);
-        PrimaryTracker.Server primary = new PrimaryTracker.Server(at.get(0), Integer.parseInt(at.get(1)));
-        sentinels = 1 + Integer.parseInt(field(master, "num-other-sentinels"));
+    private SentinelAnswer parseAnswer(Value master, Value server, Value replicas) {
+        List<String> hostAndPort = strings(server);
+        PrimaryTracker.Server primary =
+                new PrimaryTracker.Server(hostAndPort.get(0), Integer.parseInt(hostAndPort.get(1)));
+        sentinelCount = 1 + Integer.parseInt(field(master, "num-other-sentinels"));
         Set<String> groupServers = new HashSet<>();
         if (replicas instanceof Value.Values listed) {
             groupServers.add(addressOf(master));
@@ -107,57 +113,59 @@ final class SentinelLink implements PushListener {
     }
 
     private static String field(Value server, String name) {
-        List<String> fields = words(server);
+        List<String> fields = strings(server);
         return fields.get(fields.lastIndexOf(name) + 1);
     }
 
-    private static List<String> words(Value reply) {
+    private static List<String> strings(Value reply) {
         return ((Value.Values) reply).values().stream().map(Object::toString).toList();
     }
 
-    /** Whether a Sentinel was reached, and has refused. */
-    static boolean isRefusal(Throwable problem) {
-        NodeClient.Failed failed = NodeClient.Failed.of(problem);
-        return failed.wasAnswered() || isLogin(failed.error());
+    /** Returns whether the Sentinel was reachable but rejected the query. */
+    static boolean isRefusal(Throwable throwable) {
+        NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
+        return failed.isErrorReply() || isAuthError(failed.error());
     }
 
-    private static boolean isLogin(String error) {
+    private static boolean isAuthError(String error) {
         return error.contains("NOAUTH") || error.contains("WRONGPASS");
     }
 
-    /** Why it gave no answer, with the remedy. */
-    String why(Throwable problem) {
-        String error = NodeClient.Failed.of(problem).error();
-        if (isLogin(error)) {
+    /** Describes a failed query, including the remedy. */
+    String describeFailure(Throwable throwable) {
+        String error = NodeClient.CommandFailure.of(throwable).error();
+        if (isAuthError(error)) {
             return address + " refuses the login: add ?sentinel-password=PASSWORD to the address, or correct it";
         }
         if (error.contains("No such master")) {
             return address + " watches no primary named " + name + ": see SENTINEL MASTERS";
         }
         if (error.startsWith("ERR unknown command")) {
-            return address + " is no Sentinel";
+            return address + " is not a Sentinel";
         }
-        int cause = error.indexOf('(');
+        int reasonStart = error.indexOf('(');
         return address + ": "
-                + (cause < 0 ? error : error.substring(cause + 1, Math.max(cause + 1, error.lastIndexOf(')'))));
+                + (reasonStart < 0
+                        ? error
+                        : error.substring(reasonStart + 1, Math.max(reasonStart + 1, error.lastIndexOf(')'))));
     }
 
     @Override
-    public boolean pushed(ByteBuf message) {
-        List<String> words = words(ValueParser.parse(message));
-        if (words.get(0).equals("psubscribe")) {
+    public boolean onPush(ByteBuf message) {
+        List<String> elements = strings(ValueParser.parse(message));
+        if (elements.get(0).equals("psubscribe")) {
             return true;
         }
         message.release();
-        if (words.get(0).equals("pmessage")) {
-            events.accept(words.get(2), words.get(3));
+        if (elements.get(0).equals("pmessage")) {
+            events.accept(elements.get(2), elements.get(3));
         }
         return false;
     }
 
     @Override
-    public void over(String why) {
-        // The next question connects again.
+    public void onClosed(String reason) {
+        // The next query reconnects.
     }
 
     void close() {

@@ -3,17 +3,17 @@ package dev.clockwise.router.standalone;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.AbstractBackend;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.route.Planner;
-import dev.clockwise.wire.command.Gather;
+import dev.clockwise.router.node.InternalCall;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.wire.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
 
 /** The backend for independent servers. They store the router's reserved keys, and may receive keys in a move. Not thread-safe. */
 public class StandaloneBackend extends AbstractBackend {
 
-    public StandaloneBackend(FleetLoop loop, Planner planner, Scripts scripts) {
+    public StandaloneBackend(FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts) {
         super(loop, planner, scripts);
     }
 
@@ -21,20 +21,21 @@ public class StandaloneBackend extends AbstractBackend {
     protected void broadcast(Command command, ReplyJoiner joiner) {
         String name = command.spec().name();
         if (name.equals("dbsize") || name.equals("info")) {
-            KeyCounts.send(command, this, plan(command), joiner);
+            KeyCountCommands.send(command, this, plan(command), joiner);
             return;
         }
-        if (command.spec().gather() == Gather.FIRST && name.matches("script\\|(load|flush)|function\\|.*")) {
+        if (command.spec().aggregation() == ReplyAggregation.FIRST
+                && name.matches("script\\|(load|flush)|function\\|.*")) {
             table.joining().forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);
     }
 
-    /** The client's reply does not depend on a node that serves nothing yet. */
+    /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */
     private void sendToJoiningNode(Command command, Node node) {
         ByteBuf frame = command.request().frame().retainedDuplicate();
         command.session()
                 .connection(node)
-                .send(new OwnCall(frame, reply -> {}, failure -> scripts.reloadLater(table, node)));
+                .send(new InternalCall(frame, reply -> {}, failure -> scripts.reloadLater(table, node)));
     }
 }

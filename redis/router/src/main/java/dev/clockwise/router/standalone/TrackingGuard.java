@@ -17,21 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the tracking connection of a mover that has stopped reading. Redis queues a message for each write, without a
- * limit, and that memory counts toward {@code maxmemory}. The mover begins its copy again when it resumes.
+ * Closes the CLIENT TRACKING connection of a mover that has stopped reading. Redis queues an invalidation for each
+ * write without limit, and that memory counts toward {@code maxmemory}. The mover restarts its copy when it resumes.
  *
- * <p>A node is polled from the start of a move until the move has ended and its mover's connections are gone. Used in one
+ * <p>A node is polled from the start of a move until the move has ended and the mover has disconnected. Confined to one
  * event loop.
  */
 public final class TrackingGuard implements TableWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(TrackingGuard.class);
 
-    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long TRACKED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long SMALLEST_LIMIT = 256 << 10;
-    private static final long LARGEST_LIMIT = 32 << 20;
+    private static final long IDLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long ACTIVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_LIMIT_BYTES = 256 << 10;
+    private static final long MAX_LIMIT_BYTES = 32 << 20;
 
-    private record Tracker(String id, String address, long queuedBytes) {}
+    private record TrackingClient(String id, String address, long queuedBytes) {}
 
     private final FleetLoop loop;
     private final Set<Endpoint> watched = new HashSet<>();
@@ -41,31 +41,37 @@ public final class TrackingGuard implements TableWatcher {
     }
 
     @Override
-    public void changed(RoutingTable now) {
-        if (now.isMoving()) {
-            for (Node node : now.active()) {
+    public void onTableChanged(RoutingTable table) {
+        if (table.isMoving()) {
+            for (Node node : table.active()) {
                 if (watched.add(Endpoint.of(node))) {
-                    loop.after(TRACKED_NANOS, new Watch(node)::poll);
+                    loop.schedule(ACTIVE_POLL_NANOS, new NodePoller(node)::poll);
                 }
             }
         }
     }
 
-    /** Returns a quarter of the free memory, or a hundredth of a full server's, within fixed bounds. */
+    /**
+     * Returns the output buffer limit: a quarter of the free memory, but at least 1% of {@code maxmemory}, up to a
+     * fixed maximum.
+     */
     private static long limit(InfoReply memory) {
         long max = memory.number("maxmemory");
         long free = max - memory.number("used_memory");
-        return max == 0 ? LARGEST_LIMIT : Math.min(LARGEST_LIMIT, Math.max(max / 100, free / 4));
+        return max == 0 ? MAX_LIMIT_BYTES : Math.min(MAX_LIMIT_BYTES, Math.max(max / 100, free / 4));
     }
 
-    private final class Watch {
+    private final class NodePoller {
         private final Node node;
-        private List<Tracker> trackers = List.of();
+        private List<TrackingClient> trackers = List.of();
 
-        /** The number of tracking clients when all connections were listed last. A full list is slow. */
-        private long listedAt;
+        /**
+         * The number of tracking clients at the last full CLIENT LIST, which is slow and is repeated only if that
+         * number changes.
+         */
+        private long countAtLastList;
 
-        Watch(Node node) {
+        NodePoller(Node node) {
             this.node = node;
         }
 
@@ -78,63 +84,67 @@ public final class TrackingGuard implements TableWatcher {
                     .thenCompose(section -> client().info(section))
                     .thenCompose(info -> list(info.number("tracking_clients")))
                     .thenCompose(listed -> closeStalled())
-                    .whenComplete((done, problem) -> pollLater(problem == null));
+                    .whenComplete((done, error) -> pollLater(error == null));
         }
 
         private void pollLater(boolean answered) {
             if (trackers.isEmpty() && !loop.table().isMoving()) {
                 watched.remove(Endpoint.of(node));
             } else {
-                loop.after(answered && !trackers.isEmpty() ? TRACKED_NANOS : IDLE_NANOS, this::poll);
+                loop.schedule(answered && !trackers.isEmpty() ? ACTIVE_POLL_NANOS : IDLE_POLL_NANOS, this::poll);
             }
         }
 
         private CompletableFuture<Void> list(long trackingClients) {
-            boolean all = trackingClients != listedAt && trackingClients > 0;
-            if (!all && trackers.isEmpty()) {
-                listedAt = trackingClients;
+            boolean listAll = trackingClients != countAtLastList && trackingClients > 0;
+            if (!listAll && trackers.isEmpty()) {
+                countAtLastList = trackingClients;
                 return CompletableFuture.completedFuture(null);
             }
-            List<String> words = new ArrayList<>();
-            if (!all) {
-                words.add("ID");
-                trackers.forEach(each -> words.add(each.id()));
+            List<String> arguments = new ArrayList<>();
+            if (!listAll) {
+                arguments.add("ID");
+                trackers.forEach(tracker -> arguments.add(tracker.id()));
             }
-            return client().clients(words.toArray(String[]::new)).thenAccept(clients -> {
-                List<Tracker> found = clients.stream()
+            return client().clients(arguments.toArray(String[]::new)).thenAccept(clients -> {
+                List<TrackingClient> found = clients.stream()
                         .filter(client -> client.name().isMover() && client.hasFlag('t'))
-                        .map(client -> new Tracker(Long.toString(client.id()), client.address(), client.number("omem")))
+                        .map(client ->
+                                new TrackingClient(Long.toString(client.id()), client.address(), client.number("omem")))
                         .toList();
-                // One that is gone may have been replaced, so the count says nothing any more.
-                listedAt = all || found.size() == trackers.size() ? trackingClients : 0;
+                // A closed connection may have been replaced without changing the count, so force a full list next
+                // time.
+                countAtLastList = listAll || found.size() == trackers.size() ? trackingClients : 0;
                 trackers = found;
             });
         }
 
         private CompletableFuture<Void> closeStalled() {
-            List<Tracker> slow = trackers.stream()
-                    .filter(each -> each.queuedBytes() > SMALLEST_LIMIT)
+            List<TrackingClient> slow = trackers.stream()
+                    .filter(tracker -> tracker.queuedBytes() > MIN_LIMIT_BYTES)
                     .toList();
             return slow.isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : client().info("memory")
                             .thenAccept(info -> slow.stream()
-                                    .filter(each -> each.queuedBytes() > limit(info))
+                                    .filter(tracker -> tracker.queuedBytes() > limit(info))
                                     .forEach(this::close));
         }
 
-        private void close(Tracker stalled) {
-            CompletableFuture<?> unused = client().ask("CLIENT", "KILL", "ID", stalled.id(), "ADDR", stalled.address())
+        private void close(TrackingClient stalled) {
+            CompletableFuture<?> unused = client().execute(
+                            "CLIENT", "KILL", "ID", stalled.id(), "ADDR", stalled.address())
                     .thenRun(() -> LOG.warn(
-                            "the mover at {} does not read, and {} bytes were queued for it at node {}: its tracking connection"
-                                    + " is closed; resume the mover, or run clockwise move --cancel",
+                            "the mover at {} has stopped reading, and {} bytes were queued for it on"
+                                    + " node {}: closed its tracking connection; resume the mover, or run"
+                                    + " clockwise move --cancel",
                             stalled.address(),
                             stalled.queuedBytes(),
                             node.quotedId()));
         }
 
         private NodeClient client() {
-            return NodeClient.over(loop.to(node));
+            return NodeClient.over(loop.connectionTo(node));
         }
     }
 }

@@ -25,7 +25,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.NearCache;
-import dev.clockwise.router.hot.NearReads;
+import dev.clockwise.router.hot.NearCacheReader;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.NodeConnection;
@@ -54,7 +54,7 @@ class BackendBoundaryTest {
                     Replication.class,
                     ReplicationOptions.class,
                     NearCache.class,
-                    NearReads.class));
+                    NearCacheReader.class));
 
     private static final ArchRule NO_BYPASS = noClasses()
             .should()

@@ -20,25 +20,25 @@ class BackendChangeTest {
                 TestClient blocked = fleet.router.talk();
                 TestClient subscriber = fleet.router.talk();
                 TestClient other = fleet.router.talk()) {
-            assertThat(other.ask("WAIT 1 0")).startsWith("-ERR");
-            assertThat(transaction.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(transaction.ask("SET k v")).isEqualTo("+QUEUED\r\n");
-            assertThat(subscriber.ask("SUBSCRIBE news")).endsWith(":1\r\n");
+            assertThat(other.call("WAIT 1 0")).startsWith("-ERR");
+            assertThat(transaction.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(transaction.call("SET k v")).isEqualTo("+QUEUED\r\n");
+            assertThat(subscriber.call("SUBSCRIBE news")).endsWith(":1\r\n");
             blocked.send("BLMOVE", "{q}todo", "{q}done", "LEFT", "LEFT", "0");
             String owner = fleet.router.owner("{q}todo");
             ReplicatedFleet.await(() -> fleet.at(owner, "INFO clients").contains("blocked_clients:1"));
 
             fleet.startReplication(topology -> topology.withReplicas(2));
 
-            assertThat(transaction.ask("EXEC")).isEqualTo("*1\r\n+OK\r\n");
-            assertThat(other.ask("RPUSH {q}todo job")).isEqualTo(":1\r\n");
+            assertThat(transaction.call("EXEC")).isEqualTo("*1\r\n+OK\r\n");
+            assertThat(other.call("RPUSH {q}todo job")).isEqualTo(":1\r\n");
             assertThat(blocked.read()).asString().isEqualTo(ReplicatedFleet.bulk("job"));
             for (String node : List.of("a", "b")) {
                 assertThat(fleet.at(node, "GET k")).isEqualTo(ReplicatedFleet.bulk("v"));
                 assertThat(fleet.at(node, "LINDEX {q}done 0")).isEqualTo(ReplicatedFleet.bulk("job"));
             }
-            assertThat(other.ask("WAIT 1 0")).isEqualTo(":1\r\n");
-            assertThat(other.ask("PUBLISH news hello")).isEqualTo(":1\r\n");
+            assertThat(other.call("WAIT 1 0")).isEqualTo(":1\r\n");
+            assertThat(other.call("PUBLISH news hello")).isEqualTo(":1\r\n");
             assertThat(subscriber.read()).asString().endsWith(ReplicatedFleet.bulk("hello"));
         }
     }

@@ -56,14 +56,14 @@ class BackpressureTest {
         int waiting = 0;
         for (FleetLoop loop : fleet.router().fleet().loops()) {
             List<ConnectionStatus> standings =
-                    loop.loop().submit(loop::connectionStatuses).get();
+                    loop.eventLoop().submit(loop::connectionStatuses).get();
             waiting += standings.stream().mapToInt(ConnectionStatus::waiting).sum();
         }
         return waiting;
     }
 
     @Test
-    void aNodeToWhichTheWayIsNotThereYetHoldsLittleOfEachClient() throws Exception {
+    void clientIsPausedWhileItsNodeIsStillConnecting() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 TestFleet fleet = TestFleet.of(folder, List.of(silent.getLocalPort()), Duration.ofSeconds(5))) {
             List<TestClient> clients = new ArrayList<>();
@@ -72,7 +72,7 @@ class BackpressureTest {
                 for (int i = 0; i < CLIENTS; i++) {
                     TestClient client = fleet.talk();
                     clients.add(client);
-                    assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+                    assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
                     send(client, REQUESTS, sent);
                 }
                 int most = 0;

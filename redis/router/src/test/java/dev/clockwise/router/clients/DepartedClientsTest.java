@@ -15,11 +15,12 @@ class DepartedClientsTest extends OnTwoServers {
 
     @ParameterizedTest
     @CsvSource({"100, false", "100, true", "1000, false"})
-    void allItsCommandsRun(int commands, boolean resets) throws Exception {
+    void allCommandsOfADisconnectedClientAreExecuted(int commands, boolean resets) throws Exception {
         route(firstPort);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port())) {
             socket.setSoLinger(resets, 0);
-            String request = new String(TestClient.request(TestClient.words("INCR n")), StandardCharsets.UTF_8);
+            String request =
+                    new String(TestClient.request(TestClient.splitArguments("INCR n")), StandardCharsets.UTF_8);
             socket.getOutputStream().write(request.repeat(commands).getBytes(StandardCharsets.UTF_8));
         }
         eventually(() -> assertThat(value(first, "GET n")).hasToString(Integer.toString(commands)));

@@ -81,7 +81,7 @@ class JavaClientTest {
     }
 
     @Test
-    void keysHaveValues() {
+    void typedMethodsReadAndWriteKeys() {
         assertThat(router.get("k").join()).isEmpty();
         router.set("k", "välue").join();
         assertThat(router.get("k").join()).contains("välue");
@@ -151,7 +151,7 @@ class JavaClientTest {
     }
 
     @Test
-    void errorsTellWhatTheyAre() {
+    void commandExceptionReportsTheErrorCode() {
         router.set("k", "text").join();
         assertThatThrownBy(() -> router.add(bytes("k"), 1).join())
                 .isInstanceOf(CompletionException.class)
@@ -174,7 +174,7 @@ class JavaClientTest {
     }
 
     @Test
-    void aConnectionOfOnesOwnKeepsTransactionsAndWaits() {
+    void dedicatedConnectionSupportsTransactionsAndBlockingCommands() {
         try (Connection own = router.connection();
                 Connection other = router.connection()) {
             CompletableFuture<Value> unused = own.send("MULTI");
@@ -192,10 +192,10 @@ class JavaClientTest {
     }
 
     @Test
-    void whatIsCancelledBeforeItIsSentIsNotSent() throws Exception {
+    void commandCanceledWhileQueuedIsNotSent() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
         try (Connection own = router.connection()) {
-            router.fleet().controlLoop().loop().execute(() -> hold(held));
+            router.fleet().controlLoop().eventLoop().execute(() -> hold(held));
             CompletableFuture<Value> behind = own.send("SET", "k", "2");
             assertThat(behind.cancel(false)).isTrue();
             held.countDown();
@@ -214,7 +214,7 @@ class JavaClientTest {
     }
 
     @Test
-    void afterItsCloseCommandsFail() {
+    void commandsFailAfterClose() {
         Connection own = router.connection();
         own.send("PING").join();
         own.close();
@@ -224,7 +224,7 @@ class JavaClientTest {
     }
 
     @Test
-    void whatHasNoReplyFailsAtTheClose() throws Exception {
+    void closeFailsPendingCommands() throws Exception {
         try (ScriptedNode silent = new ScriptedNode((connection, command) -> switch (command.get(0)) {
             case "SET" -> null;
             case "GET" -> "$-1\r\n";
@@ -259,17 +259,17 @@ class JavaClientTest {
                 "XREAD BLOCK 0 STREAMS s $",
                 "XREADGROUP GROUP g me COUNT 1 BLOCK 0 STREAMS s >"
             })
-    void whatIsAboutAConnectionNeedsOneOfItsOwn(String command) {
+    void statefulCommandIsRejectedOnTheSharedConnection(String command) {
         assertThatThrownBy(() -> router.send(command.split(" ", -1)).join()).hasMessageContaining("use connection()");
         assertThat(router.get("k").join()).isEmpty();
         assertThat(router.send("HGETALL", "k").join()).hasToString("[]");
     }
 
     @Test
-    void whatIsTooLargeFailsAlone() {
+    void oversizedCommandFailsWithoutAffectingOthers() {
         List<byte[]> keys = Collections.nCopies((1 << 20) + 1, bytes("k"));
         assertThatThrownBy(() -> router.getAll(keys).join())
-                .hasMessageContaining("a command has at most 1048576 words (was 1048578)");
+                .hasMessageContaining("a command may have at most 1048576 arguments (was 1048578)");
         byte[] part = new byte[60 << 20];
         assertThatThrownBy(() -> router.send(bytes("APPEND"), part, part, part, part, part, part, part, part, part)
                         .join())
@@ -279,7 +279,7 @@ class JavaClientTest {
 
     @Test
     @SuppressWarnings("NullAway") // what a caller without that check may pass
-    void callsWithoutWordsLeaveNothingBehind() {
+    void invalidArgumentsDoNotLeakPendingRequests() {
         byte[] none = null;
         for (int i = 0; i <= 1 << 16; i++) {
             assertThatNullPointerException().isThrownBy(() -> router.get(none));
@@ -289,11 +289,11 @@ class JavaClientTest {
 
     /** Whichever of the two is first. */
     @Test
-    void callsAtTheMomentOfTheCloseEnd() throws Exception {
+    void commandsThatRaceWithCloseComplete() throws Exception {
         for (int round = 0; round < 100; round++) {
             Connection own = router.connection();
             CountDownLatch held = new CountDownLatch(1);
-            router.fleet().controlLoop().loop().execute(() -> hold(held));
+            router.fleet().controlLoop().eventLoop().execute(() -> hold(held));
             Queue<CompletableFuture<Value>> calls = new ConcurrentLinkedQueue<>();
             CountDownLatch begun = new CountDownLatch(1);
             Thread caller = new Thread(() -> {

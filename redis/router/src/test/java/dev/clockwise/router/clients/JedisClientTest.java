@@ -60,7 +60,7 @@ class JedisClientTest {
     }
 
     @Test
-    void valuesOfEveryKind() {
+    void readsAndWritesEveryDataType() {
         assertThat(redis.set("s", "größe")).isEqualTo("OK");
         assertThat(redis.get("s")).isEqualTo("größe");
         assertThat(redis.get("absent")).isNull();
@@ -75,7 +75,7 @@ class JedisClientTest {
     }
 
     @Test
-    void keysOfManyNodesAtOnce() {
+    void multiKeyCommandsSpanNodes() {
         List<String> pairs = new ArrayList<>();
         List<String> keys = new ArrayList<>();
         List<String> values = new ArrayList<>();
@@ -92,7 +92,7 @@ class JedisClientTest {
     }
 
     @Test
-    void tenThousandAtOnce() {
+    void pipelineOfTenThousandCommandsSucceeds() {
         List<Response<String>> read = new ArrayList<>();
         try (AbstractPipeline pipeline = redis.pipelined()) {
             for (int i = 0; i < 10_000; i++) {
@@ -117,7 +117,7 @@ class JedisClientTest {
     }
 
     @Test
-    void transactions() {
+    void transactionsAreExecuted() {
         try (AbstractTransaction transaction = redis.multi()) {
             transaction.set("{t}a", "1");
             Response<Long> two = transaction.incr("{t}a");
@@ -141,7 +141,7 @@ class JedisClientTest {
     }
 
     @Test
-    void waitingForAnElement() throws Exception {
+    void blockingPopReceivesAnElement() throws Exception {
         CompletableFuture<List<String>> popped = CompletableFuture.supplyAsync(() -> redis.blpop(20, "queue"));
         assertThat(redis.rpush("queue", "job")).isEqualTo(1);
         assertThat(popped.get(20, TimeUnit.SECONDS)).containsExactly("queue", "job");
@@ -149,7 +149,7 @@ class JedisClientTest {
     }
 
     @Test
-    void scansOfAllNodes() {
+    void scanCoversAllNodes() {
         Set<String> expected = new TreeSet<>();
         for (int i = 0; i < 1_000; i++) {
             redis.set("scan:" + i, "");
@@ -168,7 +168,7 @@ class JedisClientTest {
     }
 
     @Test
-    void bytesOfAnyKind() {
+    void binaryKeysAndValuesRoundTrip() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -179,11 +179,11 @@ class JedisClientTest {
     }
 
     @Test
-    void errorsAreTold() {
+    void errorsReachTheClient() {
         List<String> apart = four.apart();
         assertThatThrownBy(() -> redis.rename(apart.get(0), apart.get(1)))
                 .isInstanceOf(JedisDataException.class)
-                .hasMessageStartingWith("CROSSNODE keys of 'rename' live at several nodes");
+                .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");
         redis.set("s", "text");
         assertThatThrownBy(() -> redis.incr("s")).hasMessage("ERR value is not an integer or out of range");
         assertThatThrownBy(() -> redis.lpush("s", "x")).hasMessageStartingWith("WRONGTYPE");

@@ -71,7 +71,7 @@ class LettuceTest {
     }
 
     @Test
-    void valuesOfEveryKind() {
+    void readsAndWritesEveryDataType() {
         assertThat(redis.set("s", "größe")).isEqualTo("OK");
         assertThat(redis.get("s")).isEqualTo("größe");
         assertThat(redis.get("absent")).isNull();
@@ -89,7 +89,7 @@ class LettuceTest {
     }
 
     @Test
-    void keysOfManyNodesAtOnce() {
+    void multiKeyCommandsSpanNodes() {
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < 300; i++) {
             values.put("key:" + i, "value " + i);
@@ -105,7 +105,7 @@ class LettuceTest {
     }
 
     @Test
-    void tenThousandAtOnce() {
+    void pipelineOfTenThousandCommandsSucceeds() {
         RedisAsyncCommands<String, String> async = connection.async();
         List<RedisFuture<String>> written = new ArrayList<>();
         List<RedisFuture<String>> read = new ArrayList<>();
@@ -132,7 +132,7 @@ class LettuceTest {
     }
 
     @Test
-    void transactions() {
+    void transactionsAreExecuted() {
         assertThat(redis.multi()).isEqualTo("OK");
         redis.set("{t}a", "1");
         redis.incr("{t}a");
@@ -155,7 +155,7 @@ class LettuceTest {
     }
 
     @Test
-    void waitingForAnElement() throws Exception {
+    void blockingPopReceivesAnElement() throws Exception {
         try (StatefulRedisConnection<String, String> waiting = client.connect()) {
             RedisFuture<KeyValue<String, String>> popped = waiting.async().blpop(20, "queue");
             RedisFuture<String> behind = waiting.async().get("s");
@@ -167,7 +167,7 @@ class LettuceTest {
     }
 
     @Test
-    void scansOfAllNodes() {
+    void scanCoversAllNodes() {
         Set<String> expected = new TreeSet<>();
         for (int i = 0; i < 1_000; i++) {
             redis.set("scan:" + i, "");
@@ -182,7 +182,7 @@ class LettuceTest {
     }
 
     @Test
-    void bytesOfAnyKind() {
+    void binaryKeysAndValuesRoundTrip() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -195,11 +195,11 @@ class LettuceTest {
     }
 
     @Test
-    void errorsAreTold() {
+    void errorsReachTheClient() {
         List<String> apart = four.apart();
         assertThatThrownBy(() -> redis.rename(apart.get(0), apart.get(1)))
                 .isInstanceOf(RedisCommandExecutionException.class)
-                .hasMessageStartingWith("CROSSNODE keys of 'rename' live at several nodes");
+                .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");
         redis.set("s", "text");
         assertThatThrownBy(() -> redis.incr("s")).hasMessage("ERR value is not an integer or out of range");
         assertThatThrownBy(() -> redis.lpush("s", "x")).hasMessageStartingWith("WRONGTYPE");

@@ -89,7 +89,7 @@ class ProgramsTest {
     }
 
     @Test
-    void redisCli() throws Exception {
+    void redisCliWorksThroughTheRouter() throws Exception {
         List<String> apart = four.apart();
         String lines = String.join(
                 "\n",
@@ -115,13 +115,13 @@ class ProgramsTest {
         String text = String.join("|", replies).replace("|||", "||");
         assertThat(text)
                 .startsWith("OK|Edsger|Ada||2|2|2|x|y|2|a|b|1|OK|QUEUED|QUEUED|OK|2|l|x|7|CROSSNODE keys of 'rename'"
-                        + " live at several nodes (" + apart.get(0) + " at ")
+                        + " are on different nodes (" + apart.get(0) + " at ")
                 .contains("|save|", "|ERR ");
         assertThat(cli("", "--raw", "-3", "hgetall", "h")).isEqualTo("a 1\nb 2\n");
     }
 
     @Test
-    void redisCliWithBytesAndBulks() throws Exception {
+    void redisCliHandlesBinaryAndBulkInput() throws Exception {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -142,7 +142,7 @@ class ProgramsTest {
     }
 
     @Test
-    void redisBenchmark() throws Exception {
+    void redisBenchmarkRunsThroughTheRouter() throws Exception {
         String benchmark = Peer.named("redis-benchmark").require().toString();
         for (String pipelined : List.of("1", "16")) {
             String text = run(
@@ -168,7 +168,7 @@ class ProgramsTest {
     }
 
     @Test
-    void ioredis() throws Exception {
+    void ioredisWorksThroughTheRouter() throws Exception {
         String node = Peer.named("node").require().toString();
         Path modules = Objects.requireNonNull(Peer.module("ioredis").require().getParent());
         Path program = folder.resolve("ioredis.js");

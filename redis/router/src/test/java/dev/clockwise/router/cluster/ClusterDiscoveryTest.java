@@ -81,7 +81,7 @@ class ClusterDiscoveryTest {
         cluster.primaries().get(0).close();
         until(() -> router.owner("b").endsWith(":" + cluster.replicas().get(0).port()));
         TestClient client = resources.add(router.talk());
-        until(() -> client.ask("SET b 1").startsWith("+OK"));
+        until(() -> client.call("SET b 1").startsWith("+OK"));
     }
 
     @Test
@@ -94,9 +94,9 @@ class ClusterDiscoveryTest {
         TestFleet router = router(cluster.name());
         TestClient client = resources.add(router.talk());
         assertThat(router.owner("b")).startsWith("noaddr-");
-        assertThat(client.ask("GET b")).startsWith("-NODEDOWN").contains("no address");
-        assertThat(client.ask("DBSIZE")).startsWith("-NODEDOWN");
-        assertThat(client.ask("SET a 1")).startsWith("+OK");
+        assertThat(client.call("GET b")).startsWith("-NODEDOWN").contains("no address");
+        assertThat(client.call("DBSIZE")).startsWith("-NODEDOWN");
+        assertThat(client.call("SET a 1")).startsWith("+OK");
     }
 
     @Test
@@ -105,7 +105,7 @@ class ClusterDiscoveryTest {
         LocalRedis leaver = cluster.replicas().get(0);
         TestFleet router = router(cluster.name() + ",127.0.0.1:" + leaver.port());
         TestClient client = resources.add(router.talk());
-        client.ask("SET b own");
+        client.call("SET b own");
         ask(
                 cluster.primaries().get(0),
                 "CLUSTER FORGET " + ask(leaver, "CLUSTER MYID").lines().toList().get(1));
@@ -120,7 +120,7 @@ class ClusterDiscoveryTest {
 
         signal("CONT", cluster.primaries());
         until(() ->
-                client.ask("GET b").contains("own") && router.router().fleet().storeAway() == null);
+                client.call("GET b").contains("own") && router.router().fleet().storeAway() == null);
     }
 
     @Test
@@ -130,7 +130,7 @@ class ClusterDiscoveryTest {
         signal("STOP", cluster.primaries().subList(1, 3));
         LocalRedis foreign = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(foreign);
-        until(() -> client.ask("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
         assertThat(ask(foreign, "DBSIZE")).isEqualTo(":0\r\n");
     }
 
@@ -175,7 +175,7 @@ class ClusterDiscoveryTest {
         cluster.primaries().get(0).close();
         LocalRedis foreign =
                 resources.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
-        until(() -> client.ask("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
         assertThat(ask(foreign, "DBSIZE")).isEqualTo(":100\r\n");
     }
 
@@ -185,7 +185,7 @@ class ClusterDiscoveryTest {
         TestClient client = resources.add(router(cluster.name()).talk());
         LocalRedis rebuilt = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(rebuilt);
-        until(() -> client.ask("SET b new").startsWith("+OK"));
+        until(() -> client.call("SET b new").startsWith("+OK"));
         assertThat(ask(rebuilt, "GET b")).contains("new");
         Warnings.await("was rebuilt");
     }
@@ -219,7 +219,7 @@ class ClusterDiscoveryTest {
         TestFleet router = router(cluster.name());
         TestClient client = resources.add(router.talk());
         assertThat(router.owner("b")).isEqualTo("localhost:" + node.port());
-        assertThat(client.ask("SET b 1")).startsWith("+OK");
+        assertThat(client.call("SET b 1")).startsWith("+OK");
 
         ask(node, "CONFIG SET cluster-preferred-endpoint-type unknown-endpoint");
         assertThat(router(cluster.name()).owner("b")).isEqualTo("127.0.0.1:" + node.port());

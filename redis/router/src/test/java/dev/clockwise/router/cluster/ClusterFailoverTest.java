@@ -90,7 +90,7 @@ class ClusterFailoverTest {
             AtomicBoolean done = new AtomicBoolean();
             CompletableFuture<Void> counter =
                     CompletableFuture.runAsync(() -> count(fleet, counted, done), task -> new Thread(task).start());
-            subscriber.ask("SUBSCRIBE b");
+            subscriber.call("SUBSCRIBE b");
             blocked.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && counted.get() > 0);
 
@@ -102,25 +102,25 @@ class ClusterFailoverTest {
             counter.join();
 
             assertThat(ask(replica, "GET b")).endsWith("\n" + counted + "\r\n");
-            client.ask("RPUSH {b}jobs job");
+            client.call("RPUSH {b}jobs job");
             assertThat(read(blocked)).endsWith("job\r\n");
-            client.ask("PUBLISH b news");
+            client.call("PUBLISH b news");
             assertThat(read(subscriber)).endsWith("news\r\n");
         }
     }
 
     @Test
-    void afterACrashCommandsFailByNameOrWait(@TempDir Path other) throws Exception {
+    void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path other) throws Exception {
         try (TestFleet failing = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestFleet waiting = TestFleet.ofCluster(other, cluster.name() + "?wait=60s", null);
                 TestClient hasty = failing.talk();
                 TestClient patient = waiting.talk();
                 TestClient transaction = waiting.talk();
                 TestClient blocked = waiting.talk()) {
-            assertThat(patient.ask("INCR b")).isEqualTo(":1\r\n");
+            assertThat(patient.call("INCR b")).isEqualTo(":1\r\n");
             awaitReplica();
             primary.close();
-            until(() -> hasty.ask("GET b").startsWith("-NODEDOWN"));
+            until(() -> hasty.call("GET b").startsWith("-NODEDOWN"));
 
             patient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
             until(() -> waiting.router().fleet().statuses().stream()
@@ -135,7 +135,7 @@ class ClusterFailoverTest {
             assertThat(read(transaction) + read(transaction) + read(transaction))
                     .endsWith("*1\r\n:1\r\n");
             assertThat(read(blocked)).endsWith("job\r\n");
-            until(() -> hasty.ask("GET b").equals("$1\r\n3\r\n"));
+            until(() -> hasty.call("GET b").equals("$1\r\n3\r\n"));
         }
     }
 
@@ -157,7 +157,7 @@ class ClusterFailoverTest {
     }
 
     @Test
-    void aLastingRefusalReachesTheClientAndRepeatsNoMessage() throws Exception {
+    void persistentRejectionReachesTheClientWithoutDuplicateMessages() throws Exception {
         assertThat(ask(primary, "CONFIG SET min-replicas-to-write 2")).isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=1s", null);
                 TestClient client = fleet.talk()) {
@@ -182,7 +182,7 @@ class ClusterFailoverTest {
     void aShardSubscriberIsClosedWhenItsSlotMovesDespiteWait() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
                 TestClient subscriber = fleet.talk()) {
-            assertThat(subscriber.ask("SSUBSCRIBE b")).endsWith(":1\r\n");
+            assertThat(subscriber.call("SSUBSCRIBE b")).endsWith(":1\r\n");
             new Slots("b", primary, cluster.primaries().get(1)).move();
             assertThat(subscriber.isClosed()).isTrue();
         }
@@ -199,16 +199,16 @@ class ClusterFailoverTest {
             signal("STOP");
             assertThat(ask(replica, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK\r\n");
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
-            assertThat(client.ask("INCR b")).isEqualTo(":1\r\n");
+            assertThat(client.call("INCR b")).isEqualTo(":1\r\n");
         }
     }
 
     @Test
-    void aFrozenPrimaryIsNotBelievedWhenItWakes() throws Exception {
+    void lateRepliesOfAReplacedPrimaryAreDiscarded() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestClient client = fleet.talk();
                 TestClient blocked = fleet.talk()) {
-            assertThat(client.ask("INCR b")).isEqualTo(":1\r\n");
+            assertThat(client.call("INCR b")).isEqualTo(":1\r\n");
             blocked.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1);
             awaitReplica();
@@ -218,11 +218,11 @@ class ClusterFailoverTest {
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
             signal("CONT");
 
-            assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN").contains("the cluster is replacing it");
+            assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN").contains("the cluster is failing over");
             assertThat(read(blocked)).startsWith("-OUTCOMEUNKNOWN");
             until(() -> ask(primary, "ROLE").contains("slave")
-                    && client.ask("GET b").startsWith("$"));
-            assertThat(client.ask("INCR b")).isEqualTo(":2\r\n");
+                    && client.call("GET b").startsWith("$"));
+            assertThat(client.call("INCR b")).isEqualTo(":2\r\n");
         }
     }
 }

@@ -49,7 +49,7 @@ class ClusterIdentityTest {
 
     @Test
     void oneSharedNodeIdDoesNotMakeTheSameCluster() {
-        assertThat(own.isContinuedBy(view("a1", "e8", "f9"))).isFalse();
-        assertThat(own.isContinuedBy(view("a7", "b8", "f9"))).isTrue();
+        assertThat(own.isSameCluster(view("a1", "e8", "f9"))).isFalse();
+        assertThat(own.isSameCluster(view("a7", "b8", "f9"))).isTrue();
     }
 }

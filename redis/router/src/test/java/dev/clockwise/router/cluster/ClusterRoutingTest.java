@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.Router;
-import dev.clockwise.router.cluster.routing.SlotPlanner;
+import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
@@ -81,7 +81,7 @@ class ClusterRoutingTest {
     void connect() throws IOException {
         do {
             tag = "{t" + tags++ + "}";
-        } while (SlotPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
+        } while (ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
         client = fleet.talk();
     }
@@ -118,22 +118,22 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void sixCommandsTakeAnyKeys() throws IOException {
+    void splittableCommandsAcceptKeysOfAnySlots() throws IOException {
         String keys = IntStream.range(0, 200).mapToObj(i -> "any" + i).collect(Collectors.joining(" "));
-        assertThat(client.ask("MSET " + keys.replaceAll("any(\\d+)", "$0 $1"))).isEqualTo(OK);
-        assertThat(client.ask("MGET " + keys))
+        assertThat(client.call("MSET " + keys.replaceAll("any(\\d+)", "$0 $1"))).isEqualTo(OK);
+        assertThat(client.call("MGET " + keys))
                 .isEqualTo(IntStream.range(0, 200)
                         .mapToObj(i -> bulk("" + i))
                         .collect(Collectors.joining("", "*200\r\n", "")));
-        assertThat(client.ask("KEYS any*")).startsWith("*200\r\n");
+        assertThat(client.call("KEYS any*")).startsWith("*200\r\n");
         assertThat(pipeline("EXISTS " + keys, "TOUCH " + keys, "UNLINK any0 any1", "DEL " + keys))
                 .containsExactly(":200\r\n", ":200\r\n", ":2\r\n", ":198\r\n");
     }
 
     @Test
-    void keysOfTwoSlotsAreRefusedByNameEvenAtOneNode() throws IOException {
+    void keysOfTwoSlotsAreRejectedEvenOnOneNode() throws IOException {
         assertThat(fleet.owner("b")).isEqualTo(fleet.owner("f"));
-        assertThat(client.ask("RENAME b f"))
+        assertThat(client.call("RENAME b f"))
                 .startsWith("-CROSSSLOT keys of 'rename' are in several slots (b in 3300, f in 3168)");
         List<String> replies = pipeline("MULTI", "SET b 1", "PUBLISH a x", "SET f 1", "EXEC", "EXISTS b f");
         assertThat(replies.subList(0, 3)).containsExactly(OK, QUEUED, QUEUED);
@@ -144,24 +144,24 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void clientsSeeAPlainServer() throws IOException {
-        assertThat(client.ask("INFO")).contains("_mode:standalone", "cluster_enabled:0");
-        assertThat(client.ask("CLUSTER SLOTS")).startsWith("-ERR");
+    void clientsSeeAStandaloneServer() throws IOException {
+        assertThat(client.call("INFO")).contains("_mode:standalone", "cluster_enabled:0");
+        assertThat(client.call("CLUSTER SLOTS")).startsWith("-ERR");
     }
 
     @Test
-    void aPlainTopologyOfClusterNodesNamesTheRightForm(@TempDir Path folder) throws IOException {
+    void standaloneTopologyOfClusterNodesSuggestsAClusterUri(@TempDir Path folder) throws IOException {
         try (TestFleet plain = TestFleet.of(folder, List.of(source.port()));
                 TestClient talk = plain.talk()) {
-            assertThat(talk.ask("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
+            assertThat(talk.call("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
         }
     }
 
     @Test
-    void aPlainServerIsNoCluster() throws Exception {
+    void clusterUriOfAStandaloneServerIsRejected() throws Exception {
         try (RedisServer plain = RedisServer.start()) {
             assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + plain.port()))
-                    .hasMessageContaining("is a plain server");
+                    .hasMessageContaining("is a standalone server");
         }
     }
 
@@ -189,7 +189,7 @@ class ClusterRoutingTest {
                         "MGET #goes a",
                         "EVAL \"return redis.call('incr', KEYS[1])\" 1 #goes"))
                 .containsExactly(":3\r\n", ":2\r\n", ":1\r\n", "*2\r\n" + bulk("3") + "$-1\r\n", ":4\r\n");
-        assertThat(client.ask("HSCAN " + tag + "hash 0")).endsWith(bulk("f") + bulk("v"));
+        assertThat(client.call("HSCAN " + tag + "hash 0")).endsWith(bulk("f") + bulk("v"));
         assertThat(pipeline("MULTI", "INCR #goes", "INCR #goes", "EXEC")).endsWith("*2\r\n:5\r\n:6\r\n");
         slot.close();
         assertThat(ask(target, "MGET " + tag + "goes " + tag + "stays " + tag + "new"))
@@ -197,7 +197,7 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void keysThatAreApartWaitForTheEndOfTheirMove() throws IOException {
+    void multiKeyCommandWaitsWhileItsKeysAreSplitByAMigration() throws IOException {
         pipeline("MSET #1 a #2 b");
         slot.open().migrate(tag + "1");
         long before = number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=");
@@ -208,17 +208,17 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void aCommandIsNotSentAgainBehindALaterWrite() throws IOException {
+    void redirectedCommandIsNotResentAfterALaterWrite() throws IOException {
         pipeline("MSET #1 a #2 b");
         slot.open().migrate(tag + "1");
         List<String> replies = pipeline("MSET #1 early #2 early", "SET #2 late");
         slot.close();
-        assertThat(replies.get(0)).startsWith("-TRYAGAIN").contains("nothing was done");
+        assertThat(replies.get(0)).startsWith("-TRYAGAIN").contains("was not executed");
         assertThat(pipeline("MGET #1 #2")).containsExactly("*2\r\n" + bulk("a") + bulk("late"));
     }
 
     @Test
-    void pipelinesKeepTheirOrderWhileASlotGoesToAndFro() throws Exception {
+    void pipelinesKeepTheirOrderWhileASlotMovesBackAndForth() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         List<CompletableFuture<Void>> writers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -274,11 +274,11 @@ class ClusterRoutingTest {
     void aTransactionFollowsItsSlotUnlessItIsWatched() throws IOException {
         assertThat(pipeline("MULTI", "INCR #n")).containsExactly(OK, QUEUED);
         slot.move();
-        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
         awaitOwner(target);
         assertThat(pipeline("WATCH #n", "MULTI", "INCR #n")).containsExactly(OK, OK, QUEUED);
         slot.back().move();
-        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*-1\r\n");
         awaitOwner(source);
         slot.open().migrate(tag + "n");
         assertThat(pipeline("WATCH #n", "MULTI", "INCR #n", "EXEC")).containsExactly(OK, OK, QUEUED, "*-1\r\n");
@@ -305,8 +305,8 @@ class ClusterRoutingTest {
 
     /** A node that a move has just removed answers so, until the router has read the cluster again. */
     @Test
-    void aCommandOutlastsANodeThatKnowsNoOwner() throws IOException {
-        int number = SlotPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
+    void commandIsRetriedWhenANodeReportsAnUnservedSlot() throws IOException {
+        int number = ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
         long before = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
         ask(source, "CLUSTER DELSLOTS " + number);
         send(client, "INCR #n");
@@ -333,9 +333,9 @@ class ClusterRoutingTest {
         try (TestClient channel = fleet.talk();
                 TestClient pattern = fleet.talk();
                 TestClient events = fleet.talk()) {
-            channel.ask("SUBSCRIBE " + tag + "news");
-            pattern.ask("PSUBSCRIBE " + tag + "*");
-            events.ask("SUBSCRIBE __keyevent@0__:set");
+            channel.call("SUBSCRIBE " + tag + "news");
+            pattern.call("PSUBSCRIBE " + tag + "*");
+            events.call("SUBSCRIBE __keyevent@0__:set");
             for (int i = 0; i < 6; i++) {
                 if (i == 3) {
                     slot.move();
@@ -354,28 +354,28 @@ class ClusterRoutingTest {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
         try (TestClient first = fleet.talk();
                 TestClient second = fleet.talk()) {
-            first.ask("SSUBSCRIBE " + tag);
+            first.call("SSUBSCRIBE " + tag);
             slot.move();
             assertThat(first.isClosed()).isTrue();
-            assertThat(second.ask("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
+            assertThat(second.call("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
             assertThat(pipeline("SPUBLISH # hello")).containsExactly(":1\r\n");
             assertThat(read(second)).endsWith(bulk("hello"));
-            assertThat(second.ask("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
+            assertThat(second.call("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
         }
     }
 
     @Test
     void aScanFindsAllKeysAndAScriptIsLoadedEverywhere() throws IOException {
         String sha =
-                client.ask("SCRIPT LOAD return(redis.call('set',KEYS[1],1))").split("\r\n", -1)[1];
+                client.call("SCRIPT LOAD return(redis.call('set',KEYS[1],1))").split("\r\n", -1)[1];
         for (int i = 0; i < 30; i++) {
-            assertThat(client.ask("EVALSHA " + sha + " 1 scanned" + i)).isEqualTo(OK);
+            assertThat(client.call("EVALSHA " + sha + " 1 scanned" + i)).isEqualTo(OK);
         }
         List<String> found = new ArrayList<>();
         String cursor = "0";
         do {
             List<String> page =
-                    client.ask("SCAN " + cursor + " MATCH scanned*").lines().toList();
+                    client.call("SCAN " + cursor + " MATCH scanned*").lines().toList();
             cursor = page.get(2);
             page.stream().filter(line -> line.startsWith("scanned")).forEach(found::add);
         } while (!cursor.equals("0"));
@@ -386,7 +386,7 @@ class ClusterRoutingTest {
     void theNearCacheServesKeysOfSeveralSlotsAndFollowsAMove() throws IOException {
         NearCache cache = requireNonNull(fleet.router().nearCache());
         pipeline("SET #hot old", "SET f other");
-        cache.keep(List.of((tag + "hot").getBytes(StandardCharsets.UTF_8), new byte[] {'f'}));
+        cache.setKeys(List.of((tag + "hot").getBytes(StandardCharsets.UTF_8), new byte[] {'f'}));
         until(() -> pipeline("GET #hot", "GET f").equals(List.of(bulk("old"), bulk("other")))
                 && cache.meter().hits() > 20);
         slot.move();
@@ -395,7 +395,7 @@ class ClusterRoutingTest {
         long hits = cache.meter().hits();
         until(() -> pipeline("GET #hot").equals(List.of(bulk("new")))
                 && cache.meter().hits() > hits + 20);
-        cache.keep(List.of());
-        assertThat(client.ask("DEL f")).isEqualTo(":1\r\n");
+        cache.setKeys(List.of());
+        assertThat(client.call("DEL f")).isEqualTo(":1\r\n");
     }
 }

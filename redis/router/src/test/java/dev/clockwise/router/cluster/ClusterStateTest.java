@@ -77,7 +77,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aKnownReplicaIsNoEmptyPrimaryByAnotherNodesView() {
+    void knownReplicaIsKeptWhenGossipListsItAsAnEmptyPrimary() {
         ClusterView stale = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
         assertThat(ClusterState.withKnownReplicas(calm().view(), stale)).isEqualTo(calm().view());
     }
@@ -107,7 +107,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aNameHasALoginAndOptions(@TempDir Path folder) throws IOException {
+    void clusterUriParsesCredentialsAndOptions(@TempDir Path folder) throws IOException {
         ClusterAddress address = ClusterAddress.parse("cluster://ada:p%40 s/s@a,b:7000?wait=1500ms&tls=true");
         assertThat(address).hasToString("cluster://a,b:7000");
         assertThat(address.seeds()).containsExactly("a:6379", "b:7000");
@@ -122,8 +122,8 @@ class ClusterStateTest {
 
     @ParameterizedTest
     @CsvSource({
-        "cluster://, no name of a cluster",
-        "cluster://:secret@a/1, no name of a cluster",
+        "cluster://, invalid cluster URI",
+        "cluster://:secret@a/1, invalid cluster URI",
         "cluster://secret@a, the login has no password",
         "cluster://:secret@a:70000, a port must be",
         "cluster://:secret@a?wait=601s, wait must be a time from 0s to 600s",
@@ -132,7 +132,7 @@ class ClusterStateTest {
         "cluster://10.0.0.1?verify=seed&wait=1s&tls=true, needs a DNS name",
         "cluster://a?password=secret, option 1 is unknown"
     })
-    void aWrongNameIsRefusedWithoutItsSecret(String name, String message) {
+    void invalidClusterUriIsRejectedWithoutShowingThePassword(String name, String message) {
         assertThatThrownBy(() -> ClusterAddress.parse(name))
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("secret");

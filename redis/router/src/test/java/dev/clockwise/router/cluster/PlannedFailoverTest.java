@@ -59,7 +59,7 @@ class PlannedFailoverTest {
         RedisBinary binary = switch (server) {
             case "redis8" -> OtherServers.redis8();
             case "valkey" -> OtherServers.valkey();
-            default -> RedisBinary.chosen();
+            default -> RedisBinary.selected();
         };
         try (LocalCluster cluster =
                         LocalCluster.start(binary, 3, 1, (COMMON_OPTIONS + settings.options).split(" ", -1));
@@ -161,7 +161,7 @@ class PlannedFailoverTest {
 
     /** Returns the messages that a subscriber has been sent so far. */
     private static String drain(TestClient subscriber) throws IOException {
-        StringBuilder received = new StringBuilder(subscriber.ask("PING"));
+        StringBuilder received = new StringBuilder(subscriber.call("PING"));
         while (received.indexOf("pong") < 0) {
             received.append(new String(subscriber.read(), UTF_8));
         }

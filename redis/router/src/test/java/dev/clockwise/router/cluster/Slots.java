@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.router.cluster.routing.SlotPlanner;
+import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,12 +24,12 @@ final class Slots {
         this.key = key;
         this.from = from;
         this.to = to;
-        this.slot = SlotPlanner.slot(key.getBytes(StandardCharsets.UTF_8));
+        this.slot = ClusterPlanner.slot(key.getBytes(StandardCharsets.UTF_8));
     }
 
     static String ask(LocalRedis server, String line) throws IOException {
         try (TestClient talk = new TestClient(server.port())) {
-            return talk.ask(line);
+            return talk.call(line);
         }
     }
 

@@ -5,26 +5,26 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.catalog.ScriptPolicy;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
-import dev.clockwise.router.command.session.Clients;
+import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.KeySamples;
-import dev.clockwise.router.node.Descriptors;
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.DescriptorBudget;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.redis.RedisRouter;
-import dev.clockwise.router.route.FailoverPolicy;
-import dev.clockwise.router.route.Holds;
+import dev.clockwise.router.route.HoldPolicy;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.ReroutePolicy;
 import dev.clockwise.router.route.Route;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -116,22 +116,22 @@ class CommandExecutorTest {
     void unsentCommandsGoToTheNewAddressInTheirOrder() throws Exception {
         assertThat(repliesAfterNewAddress("RPUSH k 1", "RPUSH k 2", "LLEN k", "RPUSH k 3"))
                 .containsExactly(":1", ":2", ":2", ":3");
-        assertThat(direct.ask("LINDEX k 1")).isEqualTo("$1\r\n2\r\n");
+        assertThat(direct.call("LINDEX k 1")).isEqualTo("$1\r\n2\r\n");
     }
 
     @Test
-    void aCommandIsNotRetriedBehindALaterOneThatWasCarriedOut() throws Exception {
+    void commandIsNotRetriedAfterALaterOneWasExecuted() throws Exception {
         List<String> replies = repliesAfterNewAddress("RPUSH k early", "PING", "RPUSH k late");
         assertThat(replies.get(0)).startsWith("-NODEDOWN").endsWith("nothing was sent");
         assertThat(replies.subList(1, 3)).containsExactly("+PONG", ":1");
-        assertThat(direct.ask("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
+        assertThat(direct.call("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
     }
 
     /** A router with so little memory that a reply of 300 KB is a backlog. */
     private static final class SmallFleet extends TestFleet {
         SmallFleet(Path folder, Topology first) throws IOException {
             super(folder, first);
-            EventLoops loops = EventLoops.start("small", 1, Descriptors.unlimited(), new Memory(8 << 20));
+            EventLoops loops = EventLoops.start("small", 1, DescriptorBudget.unlimited(), new MemoryBudget(8 << 20));
             closeLater(loops::close);
             FleetOptions usual = options(Duration.ofMinutes(1));
             FleetOptions patient = new FleetOptions(
@@ -146,22 +146,23 @@ class CommandExecutorTest {
     }
 
     @Test
-    void aWaitingCommandGoesOnWhenTheReadBehindItIsPostponed() throws Exception {
+    void heldCommandResumesWhenTheNextReadIsPostponed() throws Exception {
         Node b = TestFleet.node('b', server.port());
         Replies replies = new Replies();
         try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silent.getLocalPort()), b))) {
             Map<String, String> keyOf = new HashMap<>();
             IntStream.range(0, 100).forEach(i -> keyOf.put(fleet.owner("k" + i), "k" + i));
-            direct.ask("SETRANGE " + keyOf.get("b") + " 300000 x");
+            direct.call("SETRANGE " + keyOf.get("b") + " 300000 x");
             FleetLoop loop = fleet.router().fleet().controlLoop();
-            ClientSession session = loop.loop()
-                    .submit(() -> fleet.router().commands(loop, Admission.OPEN).open(Limits.DEFAULT, replies))
+            ClientSession session = loop.eventLoop()
+                    .submit(() ->
+                            fleet.router().commands(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, replies))
                     .get();
             server.signal("STOP");
             try {
                 byte[] pipeline = bytes("SET " + keyOf.get("a") + " 1\r\nGET " + keyOf.get("b") + "\r\n");
-                loop.loop()
-                        .submit(() -> session.received(Unpooled.wrappedBuffer(pipeline)))
+                loop.eventLoop()
+                        .submit(() -> session.onData(Unpooled.wrappedBuffer(pipeline)))
                         .get();
                 fleet.serve(fleet.revision()
                         .then(Topology.of(TestFleet.node('a', server.port()), b).withEpoch(2)));
@@ -215,7 +216,7 @@ class CommandExecutorTest {
         }
 
         @Override
-        public void read(boolean wanted) {}
+        public void setReading(boolean wanted) {}
 
         @Override
         public void close() {}
@@ -238,28 +239,28 @@ class CommandExecutorTest {
         Replies replies = new Replies();
         try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
             FleetLoop loop = fleet.router().fleet().controlLoop();
-            ClientSession session = loop.loop()
+            ClientSession session = loop.eventLoop()
                     .submit(() -> new RedisCommands(
                                     loop,
                                     table -> new StandaloneBackend(
                                             loop,
-                                            new Planner(loop, table, policy, MultiKeyRule.SAME_NODE),
-                                            new Scripts(loop, table, any -> ScriptPolicy.DEFAULT)),
-                                    Admission.OPEN,
-                                    new SharedParts(
-                                            LearnedCommands.learning(loop),
-                                            new Clients(),
+                                            new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
+                                            new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT)),
+                                    ClientPolicy.OPEN,
+                                    new SharedCommandState(
+                                            CommandDiscovery.start(loop),
+                                            new ClientRegistry(),
                                             fleet.router().fleet().waits(),
                                             KeySamples.NONE))
                             .open(Limits.DEFAULT, replies))
                     .get();
-            loop.loop()
+            loop.eventLoop()
                     .execute(() ->
-                            session.received(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
-            await().until(() -> direct.ask("EXISTS b").equals(":1\r\n")
-                    && loop.loop().submit(session::unanswered).get() == 1);
+                            session.onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
+            await().until(() -> direct.call("EXISTS b").equals(":1\r\n")
+                    && loop.eventLoop().submit(session::unanswered).get() == 1);
             assertThat(replies.all).containsExactly(":1");
-            loop.loop()
+            loop.eventLoop()
                     .execute(
                             succeeds
                                     ? () -> policy.work.complete("")
@@ -278,12 +279,13 @@ class CommandExecutorTest {
                     fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silent.getLocalPort()))));
             fleet.serve(fleet.revision().thenHolding(Instant.MAX));
             RoutingTable table = fleet.router().fleet().table();
-            KeyPolicy policy = new Holds(new FailoverPolicy(Duration.ofSeconds(1), Ticker.systemTicker()));
-            Planner planner = new Planner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
+            KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), Ticker.systemTicker()));
+            RoutePlanner planner =
+                    new RoutePlanner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
             Set<Boolean> seen = new HashSet<>();
             for (int i = 0; i < 100; i++) {
                 Request get = RequestReader.request(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
-                boolean fast = planner.onlyOwner(
+                boolean fast = planner.singleKeyOwner(
                                 Objects.requireNonNull(
                                         fleet.router().knownCommands().find(get)),
                                 get)

@@ -20,18 +20,18 @@ class BorrowedConnectionsTest extends OnTwoServers {
     }
 
     private static String inTransaction(TestClient client, String command) throws IOException {
-        assertThat(client.ask("MULTI")).isEqualTo(OK);
-        assertThat(client.ask(command)).isEqualTo(QUEUED);
-        return client.ask("EXEC");
+        assertThat(client.call("MULTI")).isEqualTo(OK);
+        assertThat(client.call(command)).isEqualTo(QUEUED);
+        return client.call("EXEC");
     }
 
     @Test
     void moreIdleClientsThanTheNodeAdmitsAreAllServed() throws Exception {
-        assertThat(first.ask("CONFIG SET maxclients 200")).isEqualTo(OK);
+        assertThat(first.call("CONFIG SET maxclients 200")).isEqualTo(OK);
         for (int i = 0; i < 250; i++) {
             TestClient client = client(); // stays open and idle until the test ends
             assertThat(inTransaction(client, "RPUSH list element")).isEqualTo("*1\r\n:1\r\n");
-            assertThat(client.ask("BLPOP list 0")).contains("element");
+            assertThat(client.call("BLPOP list 0")).contains("element");
         }
         assertThat(count(first, "rejected_connections")).isZero();
         assertThat(count(first, "total_connections_received")).isLessThan(25); // they are used again
@@ -40,22 +40,22 @@ class BorrowedConnectionsTest extends OnTwoServers {
     @Test
     void idleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
         TestClient watching = client();
-        assertThat(watching.ask("WATCH k")).isEqualTo(OK);
+        assertThat(watching.call("WATCH k")).isEqualTo(OK);
         TestClient waiting = client();
         send(waiting, "BRPOP other 0");
         for (int i = 0; i < 5; i++) {
             send(client(), "BLPOP list 0");
         }
         awaitBlocked(first, 6);
-        assertThat(first.ask("RPUSH list 1 2 3 4 5")).isEqualTo(":5\r\n");
+        assertThat(first.call("RPUSH list 1 2 3 4 5")).isEqualTo(":5\r\n");
         assertThat(inTransaction(client(), "INCR n")).isEqualTo("*1\r\n:1\r\n");
-        eventually(() -> assertThat(first.ask("CLIENT LIST")).doesNotContain("cmd=blpop", "cmd=exec"));
+        eventually(() -> assertThat(first.call("CLIENT LIST")).doesNotContain("cmd=blpop", "cmd=exec"));
         assertThat(inTransaction(watching, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
         assertThat(reply(waiting)).contains("element");
     }
 
     @Test
-    void aClientLeavesNothingBehindForTheNext() throws Exception {
+    void pooledConnectionCarriesNoStateToTheNextClient() throws Exception {
         List<TestClient> oneOfEachLoop = List.of(client(), client());
         for (String commands : List.of(
                 "WATCH k",
@@ -75,9 +75,9 @@ class BorrowedConnectionsTest extends OnTwoServers {
                 "MULTI,SET none 1,EXEC now,QUIT")) {
             TestClient earlier = client();
             for (String command : commands.split(",", -1)) {
-                assertThat(earlier.ask(command)).isNotEmpty();
+                assertThat(earlier.call(command)).isNotEmpty();
             }
-            assertThat(first.ask("INCR k")).startsWith(":");
+            assertThat(first.call("INCR k")).startsWith(":");
             for (TestClient next : oneOfEachLoop) {
                 assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
             }
@@ -88,14 +88,14 @@ class BorrowedConnectionsTest extends OnTwoServers {
     @ValueSource(booleans = {false, true})
     void aTransactionCannotSelectAnotherDatabase(boolean afterAKey) throws Exception {
         TestClient client = client();
-        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.call("MULTI")).isEqualTo(OK);
         if (afterAKey) {
-            assertThat(client.ask("INCR n")).isEqualTo(QUEUED);
+            assertThat(client.call("INCR n")).isEqualTo(QUEUED);
         }
-        assertThat(client.ask("SELECT 1")).startsWith("-ERR");
-        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("SELECT 1")).startsWith("-ERR");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
         assertThat(inTransaction(client, "SELECT 0")).isEqualTo("*1\r\n" + OK);
         assertThat(inTransaction(client, "INCR n")).isEqualTo("*1\r\n:1\r\n");
-        assertThat(client.ask("GET n")).isEqualTo("$1\r\n1\r\n");
+        assertThat(client.call("GET n")).isEqualTo("$1\r\n1\r\n");
     }
 }

@@ -19,7 +19,7 @@ class ForgedRepliesTest extends OnTwoServers {
     private TestClient start() throws Exception {
         route(firstPort);
         TestClient client = client();
-        assertThat(client.ask("SET k v")).isEqualTo(OK);
+        assertThat(client.call("SET k v")).isEqualTo(OK);
         return client;
     }
 
@@ -31,7 +31,7 @@ class ForgedRepliesTest extends OnTwoServers {
     private static void pipeline(TestClient client, String... lines) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (String line : lines) {
-            all.writeBytes(TestClient.request(TestClient.words(line)));
+            all.writeBytes(TestClient.request(TestClient.splitArguments(line)));
         }
         client.send(all.toByteArray());
     }
@@ -40,7 +40,7 @@ class ForgedRepliesTest extends OnTwoServers {
     @ValueSource(ints = {2, 3})
     void theNextCommandGetsItsOwnReply(int version) throws Exception {
         TestClient client = start();
-        assertThat(client.ask("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + version)).contains("proto");
         int count = 0;
         for (String rest : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
             String script = faulty(rest);
@@ -72,7 +72,7 @@ class ForgedRepliesTest extends OnTwoServers {
     @Test
     void aNodeThatRefusesPingRunsScriptsAndForgesNothing() throws Exception {
         TestClient client = start();
-        assertThat(first.ask("ACL SETUSER default -ping")).isEqualTo(OK);
+        assertThat(first.call("ACL SETUSER default -ping")).isEqualTo(OK);
         pipeline(client, "EVAL return(7) 1 k", "INCR n", "EVAL " + faulty("-NOPERM\\r\\n+forged") + " 1 k", "GET k");
         assertThat(reply(client) + reply(client) + reply(client)).startsWith(":7\r\n:1\r\n-ERR");
         assertThat(reply(client)).isEqualTo(VALUE);
@@ -81,21 +81,21 @@ class ForgedRepliesTest extends OnTwoServers {
     @Test
     void aBusyNodeRefusesScriptsAndServesLater() throws Exception {
         TestClient client = start();
-        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
         closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
-        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+        eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
         pipeline(client, "EVAL return(7) 1 k", "GET k", "INCR n");
         assertThat(List.of(reply(client), reply(client), reply(client)))
                 .allSatisfy(reply -> assertThat(reply).startsWith("-BUSY"));
-        assertThat(client.ask("SCRIPT KILL")).isEqualTo(OK);
-        eventually(() -> assertThat(client.ask("GET k")).isEqualTo(VALUE));
+        assertThat(client.call("SCRIPT KILL")).isEqualTo(OK);
+        eventually(() -> assertThat(client.call("GET k")).isEqualTo(VALUE));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"+ping", "-ping"})
     void aLongForgedErrorKeepsTheSharedConnection(String right) throws Exception {
         TestClient client = start();
-        assertThat(first.ask("ACL SETUSER default " + right)).isEqualTo(OK);
+        assertThat(first.call("ACL SETUSER default " + right)).isEqualTo(OK);
         pipeline(client, "EVAL " + faulty("-".repeat(300_000)) + " 1 k", "INCR n");
         assertThat(reply(client)).startsWith("-");
         assertThat(reply(client)).isEqualTo(":1\r\n");

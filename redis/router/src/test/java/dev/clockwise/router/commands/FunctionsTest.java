@@ -3,7 +3,7 @@ package dev.clockwise.router.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
@@ -31,20 +31,20 @@ class FunctionsTest extends OnTwoServers {
     }
 
     private static void awaitResult(TestClient server, String function, int result) {
-        eventually(() -> assertThat(server.ask("FCALL " + function + " 0")).isEqualTo(":" + result + "\r\n"));
+        eventually(() -> assertThat(server.call("FCALL " + function + " 0")).isEqualTo(":" + result + "\r\n"));
     }
 
     private void awaitConnections() {
         fleet.router()
                 .fleet()
-                .inEachLoop(loop -> Stages.all(loop.table().active().stream()
-                        .map(node -> loop.to(node).connectNow())
+                .inEachLoop(loop -> Futures.allOf(loop.table().active().stream()
+                        .map(node -> loop.connectionTo(node).connectNow())
                         .toList()))
                 .join();
     }
 
     @Test
-    void otherCodeAtAJoiningNodeIsTold() throws Exception {
+    void differingLibraryOnAJoiningNodeIsLogged() throws Exception {
         route(firstPort);
         TestClient client = client();
         load(client, "price", 2);
@@ -57,7 +57,7 @@ class FunctionsTest extends OnTwoServers {
     }
 
     @Test
-    void codeOnWhichNodesDifferIsNotSpread() throws Exception {
+    void libraryThatDiffersBetweenNodesIsNotCopied() throws Exception {
         route(firstPort, secondPort);
         TestClient client = client();
         load(client, "price", 2);
@@ -68,7 +68,7 @@ class FunctionsTest extends OnTwoServers {
         TestClient third = closedLater(joining.connect());
         fleet.change(fleet.topology().plus(TestFleet.node('c', joining.port())));
         awaitResult(third, "tax", 3);
-        assertThat(third.ask("FCALL price 0")).startsWith("-ERR Function not found");
+        assertThat(third.call("FCALL price 0")).startsWith("-ERR Function not found");
         Warnings.await("library 'price'", "\"c\"");
     }
 
@@ -84,6 +84,6 @@ class FunctionsTest extends OnTwoServers {
         TestClient restarted =
                 closedLater(closedLater(RedisServer.start(before.port())).connect());
         awaitResult(restarted, "price", 2);
-        eventually(() -> assertThat(restarted.ask("EVALSHA " + script + " 0")).isEqualTo(":7\r\n"));
+        eventually(() -> assertThat(restarted.call("EVALSHA " + script + " 0")).isEqualTo(":7\r\n"));
     }
 }

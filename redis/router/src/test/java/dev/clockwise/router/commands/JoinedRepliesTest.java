@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JoinedRepliesTest {
 
     private static final String NO_SUCH_REPLY =
-            "-ERR a node's reply is not one that Redis gives to this command: nobody knows whether it was done\r\n";
+            "-ERR unexpected reply from a node: the command may have been executed\r\n";
 
     @TempDir
     private Path folder = Path.of("");
@@ -75,7 +75,7 @@ class JoinedRepliesTest {
         List<byte[]> words = new ArrayList<>();
         words.add(command.getBytes(StandardCharsets.US_ASCII));
         keys.forEach(key -> words.add(key.getBytes(StandardCharsets.US_ASCII)));
-        return new String(client.ask(words.toArray(new byte[0][])), StandardCharsets.ISO_8859_1);
+        return new String(client.call(words.toArray(new byte[0][])), StandardCharsets.ISO_8859_1);
     }
 
     /** The values in the order of the keys, with an error for each of the first node. */
@@ -89,7 +89,7 @@ class JoinedRepliesTest {
     @ValueSource(
             strings = {"+OK", ":5", "$3|foo", "$-1", "*0", "*-1", "*1|$3|foo", "*2|*1|:1|$1|x", "*1001|", "%1|$1|x|$1|y"
             })
-    void valuesOfOtherNodesStandInOrderBesideANodeThatSaysSomethingElse(String reply) throws Exception {
+    void malformedReplyOfOneNodeKeepsOtherValuesInOrder(String reply) throws Exception {
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");
         try (ScriptedNode odd = odd(bytes);
                 ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
@@ -97,13 +97,13 @@ class JoinedRepliesTest {
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(1000);
             assertThat(ask(client, "MGET", keys)).isEqualTo(expected(fleet, keys, NO_SUCH_REPLY));
-            assertThat(client.ask("GET key0")).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"+OK", "$1|1", "*1|:1", "$-1", "#t"})
-    void aCountIsNotMadeOfWhatIsNone(String reply) throws Exception {
+    void nonIntegerReplyIsNotSummed(String reply) throws Exception {
         try (ScriptedNode odd = odd(reply.replace("|", "\r\n") + "\r\n");
                 ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
                 TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
@@ -111,16 +111,16 @@ class JoinedRepliesTest {
             for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
                 assertThat(ask(client, command, keys(100))).as(command).isEqualTo(NO_SUCH_REPLY);
             }
-            assertThat(client.ask("DBSIZE")).isEqualTo(NO_SUCH_REPLY);
+            assertThat(client.call("DBSIZE")).isEqualTo(NO_SUCH_REPLY);
             if (!reply.startsWith("*")) {
-                assertThat(client.ask("KEYS *")).isEqualTo(NO_SUCH_REPLY);
+                assertThat(client.call("KEYS *")).isEqualTo(NO_SUCH_REPLY);
             }
-            assertThat(client.ask("GET key0")).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
         }
     }
 
     @Test
-    void theErrorOfANodeIsThatOfItsKeysOrOfTheWhole() throws Exception {
+    void nodeErrorFailsItsKeysOrTheWholeCommand() throws Exception {
         try (ScriptedNode odd = odd("-LOADING soon\r\n");
                 ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
                 TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
@@ -133,14 +133,14 @@ class JoinedRepliesTest {
             for (String command : List.of("DEL", "UNLINK", "MSET")) {
                 assertThat(ask(client, command, keys))
                         .as(command)
-                        .isEqualTo("-LOADING soon; 1 of 2 nodes did their part\r\n");
+                        .isEqualTo("-LOADING soon; 1 of 2 nodes succeeded\r\n");
             }
-            assertThat(client.ask("GET key0")).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
         }
     }
 
     @Test
-    void keysOfANodeThatIsSilentHaveErrorsAndTheOthersTheirValues() throws Exception {
+    void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
         try (ScriptedNode silent = odd(null);
                 ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
                 TestFleet fleet = TestFleet.of(folder, List.of(silent.port(), other.port()), Duration.ofMillis(300));
@@ -155,7 +155,7 @@ class JoinedRepliesTest {
 
     /** While a node is down what changes something is done elsewhere, and says so; what only asks says what failed. */
     @Test
-    void whatOthersDidIsToldBesideTheNodeThatIsDown() throws Exception {
+    void partialFailureReportsHowManyNodesSucceeded() throws Exception {
         RedisServer gone = RedisServer.start();
         gone.close();
         try (RedisServer there = RedisServer.start();
@@ -163,17 +163,17 @@ class JoinedRepliesTest {
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(10);
             String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + gone.port() + " is down (";
-            String half = "; 1 of 2 nodes did their part\r\n";
+            String half = "; 1 of 2 nodes succeeded\r\n";
             assertThat(ask(client, "MSET", keys(20))).startsWith(down).endsWith(half);
             for (String command : List.of("DEL", "UNLINK")) {
                 assertThat(ask(client, command, keys)).startsWith(down).endsWith(half);
             }
-            assertThat(client.ask("FLUSHALL")).startsWith(down).endsWith(half);
+            assertThat(client.call("FLUSHALL")).startsWith(down).endsWith(half);
             for (String command : List.of("DBSIZE", "KEYS *")) {
-                assertThat(client.ask(command)).startsWith(down).endsWith(": nothing was sent\r\n");
+                assertThat(client.call(command)).startsWith(down).endsWith(": nothing was sent\r\n");
             }
             assertThat(ask(client, "EXISTS", keys)).startsWith(down).endsWith(": nothing was sent\r\n");
-            assertThat(client.ask("INFO"))
+            assertThat(client.call("INFO"))
                     .contains("clockwise_nodes:2\r\nclockwise_nodes_down:1\r\n")
                     .contains("# Server");
         }

@@ -21,9 +21,9 @@ class LearnedCommandsTest {
 
     private static String asks(TestClient client, String line, String expectedStart) throws IOException {
         long end = System.nanoTime() + 20_000_000_000L;
-        String reply = client.ask(line);
+        String reply = client.call(line);
         while (!reply.startsWith(expectedStart) && System.nanoTime() < end) {
-            reply = client.ask(line);
+            reply = client.call(line);
         }
         assertThat(reply).as(line).startsWith(expectedStart);
         return reply;
@@ -42,7 +42,7 @@ class LearnedCommandsTest {
     }
 
     @Test
-    void aCommandThatOneNodeTellsIsSentToTheNodeOfItsKey() throws Exception {
+    void commandDiscoveredOnOneNodeIsRoutedByItsKey() throws Exception {
         try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
                 TaughtNode b = new TaughtNode("-NOPERM this user has no permissions\r\n");
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
@@ -53,9 +53,9 @@ class LearnedCommandsTest {
             asks(client, "foo.set " + ofB + " value", "+FOO");
             assertThat(a.came()).containsOnly("foo.set " + ofA);
             assertThat(b.came()).containsOnly("foo.set " + ofB);
-            assertThat(client.ask("FOO.SET " + ofA))
+            assertThat(client.call("FOO.SET " + ofA))
                     .isEqualTo("-ERR wrong number of arguments for 'foo.set' command\r\n");
-            assertThat(client.ask("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
+            assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
             assertThat(a.questions()).isEqualTo(1);
         }
     }
@@ -69,15 +69,15 @@ class LearnedCommandsTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
                 TestClient client = fleet.talk()) {
             asks(client, "FOO.SET k value", "+FOO");
-            assertThat(client.ask("ZRANK k member WITHSCORE")).doesNotStartWith("-");
-            assertThat(client.ask("ZRANK k")).startsWith("-ERR wrong number of arguments");
-            assertThat(client.ask("STRLEN k other")).startsWith("-ERR wrong number of arguments");
+            assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
+            assertThat(client.call("ZRANK k")).startsWith("-ERR wrong number of arguments");
+            assertThat(client.call("STRLEN k other")).startsWith("-ERR wrong number of arguments");
         }
     }
 
     /** Redis 6.2 lists these two words among its commands. */
     @Test
-    void wordsOfHttpAreNeverLearned() throws Exception {
+    void httpKeywordsAreNeverAddedAsCommands() throws Exception {
         String told = command("post", -1, "readonly", 0, 0)
                 + command("host:", -1, "readonly", 0, 0)
                 + command("foo.set", 3, "write", 1, 1);
@@ -86,7 +86,7 @@ class LearnedCommandsTest {
             for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
                 try (TestClient browser = fleet.talk()) {
                     asks(browser, "FOO.SET k value", "+FOO");
-                    assertThat(browser.ask(line)).startsWith("-ERR HTTP is not spoken here");
+                    assertThat(browser.call(line)).startsWith("-ERR this is a Redis port, not an HTTP port");
                     assertThat(browser.isClosed()).isTrue();
                 }
             }
@@ -94,7 +94,7 @@ class LearnedCommandsTest {
     }
 
     @Test
-    void whereNodesDifferInKeysTheCommandIsRefusedByName() throws Exception {
+    void commandIsRejectedIfNodesDisagreeOnItsKeys() throws Exception {
         try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
                 TaughtNode b = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 2, 2));
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
@@ -105,23 +105,23 @@ class LearnedCommandsTest {
     }
 
     @Test
-    void aNodeThatJoinsTeachesToo() throws Exception {
+    void commandsOfAJoiningNodeAreDiscovered() throws Exception {
         try (TaughtNode a = new TaughtNode("*0\r\n");
                 TaughtNode b = new TaughtNode(
                         "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("get", 3, "write", 2, 2));
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
                 TestClient client = fleet.talk()) {
-            assertThat(client.ask("FOO.SET k value")).startsWith("-ERR unknown command");
+            assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
             fleet.change(fleet.topology().plus(TestFleet.node('b', b.port())));
             asks(client, "FOO.SET k value", "+FOO");
-            assertThat(client.ask("GET k")).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
             await().untilAsserted(() -> assertThat(a.questions()).isEqualTo(1));
             assertThat(b.questions()).isEqualTo(1);
         }
     }
 
     @Test
-    void garbageTeachesNothingAndOthersAreServed() throws Exception {
+    void malformedCommandReplyIsIgnored() throws Exception {
         try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
                 TaughtNode b = new TaughtNode("garbage\r\n");
                 TaughtNode c = new TaughtNode(":12\r\n");
@@ -129,7 +129,7 @@ class LearnedCommandsTest {
                 TestClient client = fleet.talk()) {
             for (String node : List.of("a", "b", "c")) {
                 asks(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
-                assertThat(client.ask("GET " + keyOf(fleet, node))).isEqualTo("$-1\r\n");
+                assertThat(client.call("GET " + keyOf(fleet, node))).isEqualTo("$-1\r\n");
             }
         }
     }
@@ -142,10 +142,10 @@ class LearnedCommandsTest {
                 TestClient client = fleet.talk()) {
             b.restart("8.10.0", "*0\r\n");
             asks(client, "FOO.OLD k", "+FOO");
-            assertThat(client.ask("FOO.SET k value")).startsWith("-ERR unknown command");
+            assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
             a.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
             asks(client, "FOO.SET k value", "+FOO");
-            await().untilAsserted(() -> assertThat(client.ask("HELLO")).contains("8.8.0"));
+            await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
         }
     }
 }

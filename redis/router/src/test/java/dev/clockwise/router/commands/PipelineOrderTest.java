@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -71,7 +71,7 @@ class PipelineOrderTest {
                 for (int i = 0; i < 4; i++) {
                     assertThat(client.read()[0]).isNotEqualTo((byte) '-');
                 }
-                assertThat(client.ask("STRLEN k")).isEqualTo(":6\r\n");
+                assertThat(client.call("STRLEN k")).isEqualTo(":6\r\n");
             }
         }
     }
@@ -84,13 +84,13 @@ class PipelineOrderTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(line.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect();
                 TestClient client = fleet.talk()) {
-            assertThat(client.ask("RPUSH q a")).isEqualTo(":1\r\n");
-            line.become(Fault.MUTE);
+            assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");
+            line.setFault(NetworkFault.MUTE);
             client.send(lines(read + ";DEL q;LLEN q;"));
             await().untilAsserted(
-                            () -> assertThat(direct.ask("INFO commandstats")).contains("cmdstat_llen"));
+                            () -> assertThat(direct.call("INFO commandstats")).contains("cmdstat_llen"));
             server.signal("STOP");
-            line.become(Fault.NONE);
+            line.setFault(NetworkFault.NONE);
             line.resetAll();
             server.signal("CONT");
 
@@ -109,10 +109,10 @@ class PipelineOrderTest {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
                 TestClient client = fleet.talk()) {
-            assertThat(client.ask(command)).isEqualTo("*-1\r\n");
+            assertThat(client.call(command)).isEqualTo("*-1\r\n");
             server.signal("STOP");
             try {
-                assertThat(client.ask(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
+                assertThat(client.call(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
             } finally {
                 server.signal("CONT");
             }
@@ -127,26 +127,26 @@ class PipelineOrderTest {
             try (TestClient worker = fleet.talk()) {
                 worker.send("BLPOP", "q", "0");
             }
-            await().untilAsserted(
-                            () -> assertThat(direct.ask("INFO all")).contains("cmdstat_blpop:", "\nblocked_clients:0"));
-            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
-            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+            await().untilAsserted(() ->
+                    assertThat(direct.call("INFO all")).contains("cmdstat_blpop:", "\nblocked_clients:0"));
+            assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.call("LLEN q")).isEqualTo(":1\r\n");
         }
     }
 
     @Test
-    void aBlockedClientIsSeenToLeaveBehindALongPipeline() throws Exception {
+    void disconnectOfABlockedClientIsDetectedBehindALongPipeline() throws Exception {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect()) {
             try (TestClient worker = fleet.talk()) {
                 worker.send("BLPOP", "q", "0");
-                await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:1"));
+                await().until(() -> direct.call("INFO clients").contains("\nblocked_clients:1"));
                 worker.send(lines("PING;".repeat(100_000)));
             }
-            await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:0"));
-            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
-            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+            await().until(() -> direct.call("INFO clients").contains("\nblocked_clients:0"));
+            assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.call("LLEN q")).isEqualTo(":1\r\n");
         }
     }
 }

@@ -69,39 +69,39 @@ class RoutedCommandsTest {
 
     @Test
     void keysOfSeveralNodesAreGatheredInTheirOrder() throws IOException {
-        assertThat(client.ask("MSET k1 1 k2 2 k3 3 k4 4 k5 5 k6 6")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("MGET k6 k1 none k3 k3"))
+        assertThat(client.call("MSET k1 1 k2 2 k3 3 k4 4 k5 5 k6 6")).isEqualTo("+OK\r\n");
+        assertThat(client.call("MGET k6 k1 none k3 k3"))
                 .isEqualTo("*5\r\n$1\r\n6\r\n$1\r\n1\r\n$-1\r\n$1\r\n3\r\n$1\r\n3\r\n");
-        assertThat(client.ask("EXISTS k1 k2 k3 k3 none")).isEqualTo(":4\r\n");
-        assertThat(client.ask("DBSIZE")).isEqualTo(":6\r\n");
-        assertThat(client.ask("DEL k1 k2 k3 k3 none")).isEqualTo(":3\r\n");
-        assertThat(client.ask("FLUSHALL")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("DBSIZE")).isEqualTo(":0\r\n");
+        assertThat(client.call("EXISTS k1 k2 k3 k3 none")).isEqualTo(":4\r\n");
+        assertThat(client.call("DBSIZE")).isEqualTo(":6\r\n");
+        assertThat(client.call("DEL k1 k2 k3 k3 none")).isEqualTo(":3\r\n");
+        assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
+        assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
     }
 
     @Test
     void eachKeyIsAtItsOwnerAndNowhereElse() throws IOException {
         for (int i = 0; i < 100; i++) {
-            client.ask("SET k" + i + " v");
+            client.call("SET k" + i + " v");
         }
         for (int n = 0; n < 3; n++) {
             try (TestClient node = nodes.get(n).connect()) {
                 for (int i = 0; i < 100; i++) {
                     boolean owns = owner("k" + i).equals(String.valueOf((char) ('a' + n)));
-                    assertThat(node.ask("EXISTS k" + i)).isEqualTo(owns ? ":1\r\n" : ":0\r\n");
+                    assertThat(node.call("EXISTS k" + i)).isEqualTo(owns ? ":1\r\n" : ":0\r\n");
                 }
             }
         }
     }
 
     @Test
-    void keysOfOneCommandAtSeveralNodesAreRefusedAndSayWhere() throws IOException {
+    void crossNodeErrorNamesTheNodeOfEachKey() throws IOException {
         String a = keyOf("a");
         String b = keyOf("b");
-        assertThat(client.ask("RENAME " + a + " " + b))
-                .startsWith("-CROSSNODE keys of 'rename' live at several nodes (" + a + " at a, " + b + " at b)");
-        client.ask("SET {t}1 v");
-        assertThat(client.ask("RENAME {t}1 {t}2")).isEqualTo("+OK\r\n");
+        assertThat(client.call("RENAME " + a + " " + b))
+                .startsWith("-CROSSNODE keys of 'rename' are on different nodes (" + a + " at a, " + b + " at b)");
+        client.call("SET {t}1 v");
+        assertThat(client.call("RENAME {t}1 {t}2")).isEqualTo("+OK\r\n");
     }
 
     @Test
@@ -111,13 +111,13 @@ class RoutedCommandsTest {
         for (int i = 0; other == null; i++) {
             other = owner("x" + i).equals("a") ? "x" + i : null;
         }
-        assertThat(client.ask("SINTER " + key + " " + other))
-                .startsWith("-CROSSNODE keys of 'sinter' are at one node by chance only (" + key + " at a, " + other
-                        + " at a), and the next topology may part them: give them the same {tag}");
-        assertThat(client.ask("SINTER " + key + " " + key)).isEqualTo("*0\r\n");
-        assertThat(client.ask("SINTER {" + key + "}1 " + key + " {" + key + "}2"))
+        assertThat(client.call("SINTER " + key + " " + other))
+                .startsWith("-CROSSNODE keys of 'sinter' are on one node only by chance (" + key + " at a, " + other
+                        + " at a), and a topology change may separate them: give them the same {tag}");
+        assertThat(client.call("SINTER " + key + " " + key)).isEqualTo("*0\r\n");
+        assertThat(client.call("SINTER {" + key + "}1 " + key + " {" + key + "}2"))
                 .isEqualTo("*0\r\n");
-        assertThat(client.ask("MGET " + key + " " + other)).isEqualTo("*2\r\n$-1\r\n$-1\r\n");
+        assertThat(client.call("MGET " + key + " " + other)).isEqualTo("*2\r\n$-1\r\n$-1\r\n");
     }
 
     @Test
@@ -125,8 +125,9 @@ class RoutedCommandsTest {
         int count = 10_000;
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (int i = 0; i < count; i++) {
-            all.writeBytes(TestClient.request(TestClient.words(i % 3 == 0 ? "ECHO " + i : "SET key" + i + " " + i)));
-            all.writeBytes(TestClient.request(TestClient.words(i % 3 == 0 ? "PING " + i : "GET key" + i)));
+            all.writeBytes(
+                    TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "ECHO " + i : "SET key" + i + " " + i)));
+            all.writeBytes(TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "PING " + i : "GET key" + i)));
         }
         Thread sender = new Thread(() -> {
             try {
@@ -150,22 +151,22 @@ class RoutedCommandsTest {
 
     @Test
     void aTransactionHasTheNodeOfItsFirstKey() throws IOException {
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("PING")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("INCR {t}a")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("*3\r\n+PONG\r\n+OK\r\n:2\r\n");
-        assertThat(client.ask("GET {t}a")).isEqualTo("$1\r\n2\r\n");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("SET " + keyOf("a") + " 1")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("SET " + keyOf("b") + " 1")).startsWith("-CROSSNODE a transaction has one node, a,");
-        assertThat(client.ask("EXEC")).isEqualTo("-EXECABORT Transaction discarded because of previous errors.\r\n");
-        assertThat(client.ask("EXISTS " + keyOf("a"))).isEqualTo(":0\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("PING")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("INCR {t}a")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*3\r\n+PONG\r\n+OK\r\n:2\r\n");
+        assertThat(client.call("GET {t}a")).isEqualTo("$1\r\n2\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET " + keyOf("a") + " 1")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("SET " + keyOf("b") + " 1")).startsWith("-CROSSNODE this transaction runs on a,");
+        assertThat(client.call("EXEC")).isEqualTo("-EXECABORT Transaction discarded because of previous errors.\r\n");
+        assertThat(client.call("EXISTS " + keyOf("a"))).isEqualTo(":0\r\n");
     }
 
     /** EXEC comes before the first reply of the node. */
     @Test
-    void whatATransactionQueuedHasItsReplyAlsoWhereExecIsRefused() throws IOException {
+    void queuedCommandsGetRepliesEvenIfExecIsRejected() throws IOException {
         String key = keyOf("a");
         client.send(("MULTI\r\nSET " + key + " 1\r\nSET " + keyOf("b") + " 1\r\nEXEC\r\nGET " + key
                         + "\r\nMULTI\r\nSET " + key + " 2\r\nEXEC\r\n")
@@ -181,131 +182,131 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void resetEndsATransactionAndWhatIsWatched() throws IOException {
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("RESET")).isEqualTo("+RESET\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("-ERR EXEC without MULTI\r\n");
-        assertThat(client.ask("GET {t}a")).isEqualTo("$-1\r\n");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("RESET")).isEqualTo("+RESET\r\n");
-        assertThat(client.ask("WATCH {t}a")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("RESET")).isEqualTo("+RESET\r\n");
-        assertThat(client.ask("SET {t}a 2")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("SET {t}a 3")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n+OK\r\n");
+    void resetEndsTheTransactionAndItsWatch() throws IOException {
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("-ERR EXEC without MULTI\r\n");
+        assertThat(client.call("GET {t}a")).isEqualTo("$-1\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+        assertThat(client.call("WATCH {t}a")).isEqualTo("+OK\r\n");
+        assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+        assertThat(client.call("SET {t}a 2")).isEqualTo("+OK\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET {t}a 3")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n+OK\r\n");
     }
 
     @Test
-    void whatIsWatchedStaysSoInAnotherVersionOfTheProtocol() throws IOException {
-        client.ask("HSET {t}h f v");
-        assertThat(client.ask("WATCH {t}h")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("HELLO 3")).startsWith("%7\r\n");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("HGETALL {t}h")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n%1\r\n$1\r\nf\r\n$1\r\nv\r\n");
-        assertThat(client.ask("WATCH {t}h")).isEqualTo("+OK\r\n");
-        client.ask("HSET {t}h f w");
-        assertThat(client.ask("HELLO 2")).startsWith("*14\r\n");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("HGETALL {t}h")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
+    void watchSurvivesAProtocolSwitch() throws IOException {
+        client.call("HSET {t}h f v");
+        assertThat(client.call("WATCH {t}h")).isEqualTo("+OK\r\n");
+        assertThat(client.call("HELLO 3")).startsWith("%7\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("HGETALL {t}h")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n%1\r\n$1\r\nf\r\n$1\r\nv\r\n");
+        assertThat(client.call("WATCH {t}h")).isEqualTo("+OK\r\n");
+        client.call("HSET {t}h f w");
+        assertThat(client.call("HELLO 2")).startsWith("*14\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("HGETALL {t}h")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*-1\r\n");
     }
 
     /** A page in a browser can send that to a port of this machine. */
     @Test
-    void whoSpeaksHttpIsLeft() throws IOException {
+    void httpRequestClosesTheConnection() throws IOException {
         for (String line : List.of("POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n")) {
             try (TestClient browser = fleet.talk()) {
                 browser.send((line + "SET k 1\r\n").getBytes(StandardCharsets.US_ASCII));
                 String last = "";
-                while (!last.contains("HTTP is not spoken here")) {
+                while (!last.contains("not an HTTP port")) {
                     last = new String(browser.read(), StandardCharsets.UTF_8);
                 }
                 assertThat(browser.isClosed()).isTrue();
             }
         }
-        assertThat(client.ask("EXISTS k")).isEqualTo(":0\r\n");
+        assertThat(client.call("EXISTS k")).isEqualTo(":0\r\n");
     }
 
     @Test
     void quitEndsATransaction() throws IOException {
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("QUIT")).isEqualTo("+OK\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
     }
 
     /** A line of CLIENT LIST could be made up otherwise. */
     @Test
-    void namesOfClientsAreWordsHoweverTheyAreGiven() throws IOException {
+    void invalidClientNamesAreRejectedBySetnameAndHello() throws IOException {
         String no = "-ERR Client names cannot contain spaces, newlines or special characters.\r\n";
         for (String name : List.of("a b", "a\nid=1 addr=x", "ü")) {
             byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-            byte[][] hello = TestClient.words("HELLO 2 SETNAME x");
+            byte[][] hello = TestClient.splitArguments("HELLO 2 SETNAME x");
             hello[3] = bytes;
-            assertThat(text(client.ask(hello))).isEqualTo(no);
-            byte[][] named = TestClient.words("CLIENT SETNAME x");
+            assertThat(text(client.call(hello))).isEqualTo(no);
+            byte[][] named = TestClient.splitArguments("CLIENT SETNAME x");
             named[2] = bytes;
-            assertThat(text(client.ask(named))).isEqualTo(no);
+            assertThat(text(client.call(named))).isEqualTo(no);
         }
-        assertThat(client.ask("CLIENT GETNAME")).isEqualTo("$-1\r\n");
+        assertThat(client.call("CLIENT GETNAME")).isEqualTo("$-1\r\n");
     }
 
     @Test
     void watchedKeysThatChangeEndATransaction() throws IOException {
-        client.ask("SET {t}a 1");
-        assertThat(client.ask("WATCH {t}a")).isEqualTo("+OK\r\n");
+        client.call("SET {t}a 1");
+        assertThat(client.call("WATCH {t}a")).isEqualTo("+OK\r\n");
         try (TestClient other = fleet.talk()) {
-            other.ask("SET {t}a 2");
+            other.call("SET {t}a 2");
         }
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(client.ask("SET {t}a 3")).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
-        assertThat(client.ask("GET {t}a")).isEqualTo("$1\r\n2\r\n");
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET {t}a 3")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(client.call("GET {t}a")).isEqualTo("$1\r\n2\r\n");
     }
 
     @Test
     void scansVisitEveryNodeOnce() throws IOException {
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 500; i++) {
-            client.ask("SET key:" + i + " v");
+            client.call("SET key:" + i + " v");
             expected.add("key:" + i);
         }
         TreeSet<String> found = new TreeSet<>();
         String cursor = "0";
         do {
-            String[] lines = client.ask("SCAN " + cursor + " COUNT 50").split("\r\n", -1);
+            String[] lines = client.call("SCAN " + cursor + " COUNT 50").split("\r\n", -1);
             cursor = lines[2];
             for (int i = 5; i + 1 < lines.length; i += 2) {
                 found.add(lines[i]);
             }
         } while (!cursor.equals("0"));
         assertThat(found).isEqualTo(expected);
-        assertThat(client.ask("SCAN x")).isEqualTo("-ERR invalid cursor\r\n");
+        assertThat(client.call("SCAN x")).isEqualTo("-ERR invalid cursor\r\n");
     }
 
     @Test
     void aNodeThatIsGoneFailsItsKeysAloneAndServesAgainWhenItIsBack() throws Exception {
         String a = keyOf("a");
         String b = keyOf("b");
-        client.ask("MSET " + a + " 1 " + b + " 2");
+        client.call("MSET " + a + " 1 " + b + " 2");
         int port = nodes.get(0).port();
         nodes.get(0).close();
-        String failed = client.ask("GET " + a);
+        String failed = client.call("GET " + a);
         assertThat(failed).startsWith("-").contains("node \"a\" at 127.0.0.1:" + port);
-        String both = client.ask("MGET " + b + " " + a);
+        String both = client.call("MGET " + b + " " + a);
         assertThat(both).startsWith("*2\r\n$1\r\n2\r\n-").contains("node \"a\"");
-        assertThat(client.ask("GET " + b)).isEqualTo("$1\r\n2\r\n");
+        assertThat(client.call("GET " + b)).isEqualTo("$1\r\n2\r\n");
         nodes.set(0, RedisServer.start(port));
         String reply;
         long end = System.nanoTime() + 20_000_000_000L;
         do {
-            reply = client.ask("SET " + a + " again");
+            reply = client.call("SET " + a + " again");
         } while (reply.startsWith("-") && System.nanoTime() < end);
         assertThat(reply).isEqualTo("+OK\r\n");
-        assertThat(client.ask("GET " + a)).isEqualTo("$5\r\nagain\r\n");
+        assertThat(client.call("GET " + a)).isEqualTo("$5\r\nagain\r\n");
     }
 
     @Test
@@ -315,33 +316,33 @@ class RoutedCommandsTest {
         Topology before = fleet.topology();
         fleet.change(before.plus(TestFleet.node('d', joiner.port())));
         String d = keyOf("d");
-        assertThat(client.ask("SET " + d + " here")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET " + d + " here")).isEqualTo("+OK\r\n");
         try (TestClient node = joiner.connect()) {
-            assertThat(node.ask("GET " + d)).isEqualTo("$4\r\nhere\r\n");
+            assertThat(node.call("GET " + d)).isEqualTo("$4\r\nhere\r\n");
         }
         fleet.change(fleet.topology().minus("d"));
-        assertThat(client.ask("GET " + d)).isEqualTo("$-1\r\n");
+        assertThat(client.call("GET " + d)).isEqualTo("$-1\r\n");
     }
 
     @Test
-    void whoBreaksTheProtocolIsToldAndLeavesTheOthersAlone() throws IOException {
+    void protocolErrorIsReportedWithoutAffectingOtherClients() throws IOException {
         try (TestClient bad = fleet.talk()) {
             bad.send("*1\r\n$3\r\nGET\r\n*1\r\n:3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(text(bad.read())).isEqualTo("-ERR wrong number of arguments for 'get' command\r\n");
             assertThat(text(bad.read())).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
             assertThat(bad.isClosed()).isTrue();
         }
-        assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+        assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
     }
 
     @Test
     void clientsChooseTheirVersionOfTheProtocol() throws IOException {
-        client.ask("HSET h f v");
-        assertThat(client.ask("HGETALL h")).isEqualTo("*2\r\n$1\r\nf\r\n$1\r\nv\r\n");
-        assertThat(client.ask("HELLO 3")).startsWith("%7\r\n$6\r\nserver");
-        assertThat(client.ask("HGETALL h")).isEqualTo("%1\r\n$1\r\nf\r\n$1\r\nv\r\n");
-        assertThat(client.ask("MGET h2 h3 h4")).isEqualTo("*3\r\n_\r\n_\r\n_\r\n");
-        assertThat(client.ask("HELLO 4")).isEqualTo("-NOPROTO unsupported protocol version\r\n");
+        client.call("HSET h f v");
+        assertThat(client.call("HGETALL h")).isEqualTo("*2\r\n$1\r\nf\r\n$1\r\nv\r\n");
+        assertThat(client.call("HELLO 3")).startsWith("%7\r\n$6\r\nserver");
+        assertThat(client.call("HGETALL h")).isEqualTo("%1\r\n$1\r\nf\r\n$1\r\nv\r\n");
+        assertThat(client.call("MGET h2 h3 h4")).isEqualTo("*3\r\n_\r\n_\r\n_\r\n");
+        assertThat(client.call("HELLO 4")).isEqualTo("-NOPROTO unsupported protocol version\r\n");
     }
 
     @Test
@@ -353,7 +354,7 @@ class RoutedCommandsTest {
 
     /** It takes connections and commands, and says nothing. */
     @Test
-    void nothingHangsBeyondItsTimeAtANodeThatIsSilent() throws Exception {
+    void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 TestFleet alone = TestFleet.of(
                         Files.createDirectory(folder.resolve("silent")),
@@ -361,12 +362,12 @@ class RoutedCommandsTest {
                         Duration.ofMillis(300));
                 TestClient talk = alone.talk()) {
             String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + silent.getLocalPort();
-            assertThat(talk.ask("GET k")).startsWith(down);
-            assertThat(talk.ask("BLPOP k 0")).startsWith(down);
-            assertThat(talk.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("GET k")).isEqualTo("+QUEUED\r\n");
-            assertThat(talk.ask("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
-            assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(talk.call("GET k")).startsWith(down);
+            assertThat(talk.call("BLPOP k 0")).startsWith(down);
+            assertThat(talk.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(talk.call("GET k")).isEqualTo("+QUEUED\r\n");
+            assertThat(talk.call("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
+            assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.testing.OnTwoServers;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
@@ -23,7 +23,7 @@ class StrayKeysTest extends OnTwoServers {
         fill(first, keyOf("b"));
         fill(second, keyOf("a"));
         TestClient client = client();
-        assertThat(client.ask("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + version)).contains("proto");
         return client;
     }
 
@@ -32,14 +32,14 @@ class StrayKeysTest extends OnTwoServers {
         for (int i = 0; i < 3000; i++) {
             command.append(' ').append(tag).append(i).append(" stray");
         }
-        assertThat(server.ask(command.toString())).isEqualTo(OK);
+        assertThat(server.call(command.toString())).isEqualTo(OK);
     }
 
     /** Writes a key at each node. Each has a stray twin at the other node. */
     private List<String> write(TestClient client) throws IOException {
         List<String> keys = List.of(keyOf("a") + 7, keyOf("b") + 7);
         for (String key : keys) {
-            assertThat(client.ask("SET " + key + " real")).isEqualTo(OK);
+            assertThat(client.call("SET " + key + " real")).isEqualTo(OK);
         }
         return keys;
     }
@@ -50,7 +50,7 @@ class StrayKeysTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void keysHidesThem(int version) throws Exception {
+    void keysCommandHidesStrayKeys(int version) throws Exception {
         TestClient client = start(version);
         List<String> keys = write(client);
         assertThat(elements(value(client, "KEYS *"))).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
@@ -58,7 +58,7 @@ class StrayKeysTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void scanHidesThem(int version) throws Exception {
+    void scanHidesStrayKeys(int version) throws Exception {
         TestClient client = start(version);
         List<String> keys = write(client);
         List<Value> found = new ArrayList<>();
@@ -75,29 +75,29 @@ class StrayKeysTest extends OnTwoServers {
     @ValueSource(ints = {2, 3})
     void randomKeyFindsTheOneRealKey(int version) throws Exception {
         TestClient client = start(version);
-        assertThat(client.ask("RANDOMKEY")).isEqualTo(version == 2 ? NULL : "_\r\n");
+        assertThat(client.call("RANDOMKEY")).isEqualTo(version == 2 ? NULL : "_\r\n");
         for (String key : List.of(keyOf("a"), keyOf("b"))) {
-            assertThat(client.ask("SET " + key + " real")).isEqualTo(OK);
+            assertThat(client.call("SET " + key + " real")).isEqualTo(OK);
             assertThat(value(client, "RANDOMKEY")).hasToString(key);
-            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+            assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
         }
     }
 
     @Test
     void theFenceOfTheOnlyNodeIsHidden() throws Exception {
         route(firstPort);
-        assertThat(first.ask("SET " + Fence.KEY + " 1")).isEqualTo(OK);
+        assertThat(first.call("SET " + Fence.KEY + " 1")).isEqualTo(OK);
         TestClient client = client();
         assertThat(value(client, "KEYS *")).hasToString("[]");
         assertThat(value(client, "SCAN 0")).hasToString("[0, []]");
-        assertThat(client.ask("RANDOMKEY")).isEqualTo(NULL);
+        assertThat(client.call("RANDOMKEY")).isEqualTo(NULL);
     }
 
     @Test
     void randomKeyIsNotNilWhileANodeDoesNotAnswer() throws Exception {
         FaultProxy network = closedLater(FaultProxy.start(secondPort));
-        network.become(Fault.REFUSING);
+        network.setFault(NetworkFault.REFUSING);
         route(firstPort, network.port());
-        assertThat(client().ask("RANDOMKEY")).startsWith("-NODEDOWN");
+        assertThat(client().call("RANDOMKEY")).startsWith("-NODEDOWN");
     }
 }

@@ -50,7 +50,7 @@ class ClusterConformanceTest extends CommandConformance {
     private long messagesOnBus() throws IOException {
         long messages = 0;
         for (TestClient server : servers) {
-            Matcher counter = PUBLISH_COUNTER.matcher(server.ask("CLUSTER INFO"));
+            Matcher counter = PUBLISH_COUNTER.matcher(server.call("CLUSTER INFO"));
             while (counter.find()) {
                 long count = Long.parseLong(counter.group(2));
                 messages += counter.group(1).equals("sent") ? count : -count;

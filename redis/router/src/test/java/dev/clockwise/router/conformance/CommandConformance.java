@@ -184,12 +184,12 @@ abstract class CommandConformance {
         List<String> apart = fleet.apart();
         String keys = String.join(" ", apart);
         for (String line : List.of("RENAME " + keys, "BRPOPLPUSH " + keys + " 1", "EVAL return(1) 2 " + keys)) {
-            assertThat(routed.ask(line)).as(line).startsWith(refusal());
+            assertThat(routed.call(line)).as(line).startsWith(refusal());
         }
-        routed.ask("MULTI");
-        assertThat(routed.ask("INCR " + apart.get(0))).isEqualTo("+QUEUED\r\n");
-        assertThat(routed.ask("INCR " + apart.get(1))).startsWith(refusal().split(" ", 2)[0]);
-        assertThat(routed.ask("EXEC")).startsWith("-EXECABORT");
+        routed.call("MULTI");
+        assertThat(routed.call("INCR " + apart.get(0))).isEqualTo("+QUEUED\r\n");
+        assertThat(routed.call("INCR " + apart.get(1))).startsWith(refusal().split(" ", 2)[0]);
+        assertThat(routed.call("EXEC")).startsWith("-EXECABORT");
         assertSameReplies("EXISTS " + keys);
     }
 
@@ -252,13 +252,13 @@ abstract class CommandConformance {
     void aLoadedScriptRunsOnEveryNodeUntilItIsFlushed(int version) throws IOException {
         reset(version);
         String load = "SCRIPT LOAD return(redis.call('INCR',KEYS[1]))";
-        String sha = direct.ask(load).lines().toList().get(1);
+        String sha = direct.call(load).lines().toList().get(1);
         assertSameReplies(load, "SCRIPT EXISTS " + sha);
         for (int i = 0; i < 20; i++) {
             assertSameReplies("GET k" + i, "EVALSHA " + sha + " 1 k" + i, "GET k" + i);
         }
         assertSameReplies("SCRIPT FLUSH", "SCRIPT EXISTS " + sha);
-        assertThat(routed.ask("EVALSHA " + sha + " 1 k0")).startsWith("-NOSCRIPT");
+        assertThat(routed.call("EVALSHA " + sha + " 1 k0")).startsWith("-NOSCRIPT");
     }
 
     @ParameterizedTest
@@ -275,14 +275,14 @@ abstract class CommandConformance {
     /** Selects the protocol version and deletes all keys. */
     private void reset(int version) throws IOException {
         for (TestClient client : List.of(direct, routed)) {
-            client.ask("HELLO " + version);
-            assertThat(client.ask("FLUSHALL")).isEqualTo("+OK\r\n");
+            client.call("HELLO " + version);
+            assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
     }
 
     private void assertSameReplies(String... lines) throws IOException {
         for (String line : lines) {
-            assertThat(routed.ask(line)).as(line).isEqualTo(direct.ask(line));
+            assertThat(routed.call(line)).as(line).isEqualTo(direct.call(line));
         }
         verifyServers();
     }
@@ -294,15 +294,15 @@ abstract class CommandConformance {
     private void sendFromOtherClient(String line) throws IOException {
         try (TestClient otherDirect = redis.connect();
                 TestClient otherRouted = fleet.talk()) {
-            assertThat(otherRouted.ask(line)).as(line).isEqualTo(otherDirect.ask(line));
+            assertThat(otherRouted.call(line)).as(line).isEqualTo(otherDirect.call(line));
         }
     }
 
     /** Sends a command, and waits until it is blocked at the server. */
     private static void block(TestClient client, String line, int serverPort) throws IOException {
-        client.send(TestClient.request(TestClient.words(line)));
+        client.send(TestClient.request(TestClient.splitArguments(line)));
         try (TestClient server = new TestClient(serverPort)) {
-            await().until(() -> server.ask("INFO clients").contains("blocked_clients:1"));
+            await().until(() -> server.call("INFO clients").contains("blocked_clients:1"));
         }
     }
 
@@ -328,11 +328,11 @@ abstract class CommandConformance {
         try {
             reset(version);
             for (String line : lines) {
-                String expected = direct.ask(line);
+                String expected = direct.call(line);
                 if (BEFORE_7 && REWORDED_IN_7.matcher(expected).matches()) {
                     continue;
                 }
-                String actual = routed.ask(line);
+                String actual = routed.call(line);
                 if (actual.startsWith(refusal()) && !(together && hasOneTag(line))) {
                     undo(line);
                 } else {
@@ -347,7 +347,7 @@ abstract class CommandConformance {
 
     /** Whether all that the command takes for keys, which chance may have put there, have the tag. */
     private static boolean hasOneTag(String line) {
-        Request request = RequestReader.request(UnpooledByteBufAllocator.DEFAULT, TestClient.words(line));
+        Request request = RequestReader.request(UnpooledByteBufAllocator.DEFAULT, TestClient.splitArguments(line));
         try {
             CommandSpec spec = Objects.requireNonNull(CommandTable.redis7().find(request), line);
             KeyPositions keys = new KeyPositions();
@@ -365,7 +365,7 @@ abstract class CommandConformance {
     private void undo(String line) throws IOException {
         assertThat(line.split(" ").length).as(line).isGreaterThan(2);
         verifyServers();
-        direct.ask("FLUSHALL");
-        routed.ask("FLUSHALL");
+        direct.call("FLUSHALL");
+        routed.call("FLUSHALL");
     }
 }

@@ -25,12 +25,12 @@ class NearCacheConformanceTest extends CommandConformance {
         TestFleet fleet = closeAfterAll(
                 TestFleet.withNearCache(folder, ports, NearCacheOptions.DEFAULT, UnaryOperator.identity()));
         NearCache cache = requireNonNull(fleet.router().nearCache());
-        List<byte[]> keys = List.of(TestClient.words("k0 k1 k2 k3 {t}k0 {t}k1 {t}k2 {t}k3"));
-        cache.keep(keys);
+        List<byte[]> keys = List.of(TestClient.splitArguments("k0 k1 k2 k3 {t}k0 {t}k1 {t}k2 {t}k3"));
+        cache.setKeys(keys);
         await().until(() -> keys.stream().allMatch(cache::isCaching));
         try (TestClient client = fleet.talk()) {
             await().until(() ->
-                    client.ask("GET k0").equals("$-1\r\n") && cache.meter().hits() > 0);
+                    client.call("GET k0").equals("$-1\r\n") && cache.meter().hits() > 0);
         }
         return fleet;
     }

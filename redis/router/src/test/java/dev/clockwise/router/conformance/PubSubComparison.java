@@ -83,26 +83,26 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
                 TestClient routed = fleet.talk();
                 TestClient publisher = new TestClient(redis.port());
                 TestClient routedPublisher = fleet.talk()) {
-            assertThat(publisher.ask("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
-            directly.ask("HELLO " + version);
-            routed.ask("HELLO " + version);
+            assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
+            directly.call("HELLO " + version);
+            routed.call("HELLO " + version);
             for (String line : lines) {
                 boolean publishes = line.startsWith("publish") || line.startsWith("spublish");
                 if (publishes) {
-                    assertThat(routedPublisher.ask(line)).as(line).isEqualTo(publisher.ask(line));
+                    assertThat(routedPublisher.call(line)).as(line).isEqualTo(publisher.call(line));
                     afterPublish.run();
                 } else {
-                    directly.send(TestClient.request(TestClient.words(line)));
-                    routed.send(TestClient.request(TestClient.words(line)));
+                    directly.send(TestClient.request(TestClient.splitArguments(line)));
+                    routed.send(TestClient.request(TestClient.splitArguments(line)));
                 }
                 compareFrames(line, directly, routed);
                 if (line.equals("RESET")) {
-                    directly.ask("HELLO " + version);
-                    routed.ask("HELLO " + version);
+                    directly.call("HELLO " + version);
+                    routed.call("HELLO " + version);
                 }
             }
             for (TestClient each : List.of(directly, routed)) {
-                each.ask("RESET");
+                each.call("RESET");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -111,7 +111,7 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
 
     /** All that Redis sends for a line, which ends before the answer to a PING, comes through the router too. */
     private static void compareFrames(String line, TestClient directly, TestClient routed) throws IOException {
-        byte[] fence = TestClient.request(TestClient.words("PING fence"));
+        byte[] fence = TestClient.request(TestClient.splitArguments("PING fence"));
         directly.send(fence);
         List<String> expected = new ArrayList<>();
         String frame = text(directly.read());

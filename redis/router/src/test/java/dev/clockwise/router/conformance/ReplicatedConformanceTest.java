@@ -55,16 +55,16 @@ class ReplicatedConformanceTest extends CommandConformance {
 
     /** Reads by type, because equal values can have different {@code DUMP} payloads. */
     private static Copy read(TestClient server, String key) throws IOException {
-        String type = server.ask("TYPE " + key).strip();
+        String type = server.call("TYPE " + key).strip();
         Object value = switch (type) {
-            case "+string" -> server.ask("GET " + key);
-            case "+list" -> server.ask("LRANGE " + key + " 0 -1");
-            case "+zset" -> server.ask("ZRANGE " + key + " 0 -1 WITHSCORES");
-            case "+stream" -> server.ask("XRANGE " + key + " - +");
+            case "+string" -> server.call("GET " + key);
+            case "+list" -> server.call("LRANGE " + key + " 0 -1");
+            case "+zset" -> server.call("ZRANGE " + key + " 0 -1 WITHSCORES");
+            case "+stream" -> server.call("XRANGE " + key + " - +");
             case "+set" -> Set.copyOf(Replies.strings(server, "SMEMBERS " + key));
             case "+hash" -> Replies.map(server, "HGETALL " + key);
             default -> throw new AssertionError("key " + key + " has the unexpected type " + type);
         };
-        return new Copy(type, value, !server.ask("PTTL " + key).equals(":-1\r\n"));
+        return new Copy(type, value, !server.call("PTTL " + key).equals(":-1\r\n"));
     }
 }

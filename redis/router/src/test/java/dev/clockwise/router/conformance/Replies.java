@@ -47,7 +47,7 @@ final class Replies {
     }
 
     private static Value ask(TestClient client, String line) throws IOException {
-        return ValueParser.parse(Unpooled.wrappedBuffer(client.ask(TestClient.words(line))));
+        return ValueParser.parse(Unpooled.wrappedBuffer(client.call(TestClient.splitArguments(line))));
     }
 
     private static List<Value> elements(Value array) {

@@ -27,7 +27,7 @@ class BusyNodeTest extends OnTwoServers {
     private final List<NodeState> states = new CopyOnWriteArrayList<>();
 
     private void start(Duration replyTimeout) throws Exception {
-        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
         FleetEvents events = new FleetEvents() {
             @Override
             public void onNode(Node node, NodeState before, NodeState now, String why) {
@@ -41,7 +41,7 @@ class BusyNodeTest extends OnTwoServers {
                         .plus(events),
                 firstPort,
                 secondPort);
-        assertThat(client().ask("SET " + keyOf("a") + " before")).isEqualTo(OK);
+        assertThat(client().call("SET " + keyOf("a") + " before")).isEqualTo(OK);
     }
 
     /** Starts a SCRIPT or a FUNCTION at node a, and waits until the node is busy. */
@@ -49,12 +49,12 @@ class BusyNodeTest extends OnTwoServers {
         assumeTrue(serversKnow(kind), "Redis 6.2 has no functions");
         if (kind.equals("FUNCTION")) {
             String library = "#!lua\tname=endless\nredis.register_function('f',function()" + ENDLESS + "\tend)";
-            assertThat(caller.ask("FUNCTION LOAD " + library)).contains("endless");
+            assertThat(caller.call("FUNCTION LOAD " + library)).contains("endless");
             send(caller, "FCALL f 1 " + keyOf("a"));
         } else {
             send(caller, "EVAL " + ENDLESS + " 1 " + keyOf("a"));
         }
-        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+        eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
     }
 
     private void assertBusyAndNotDown() throws IOException {
@@ -62,25 +62,25 @@ class BusyNodeTest extends OnTwoServers {
         eventually(() -> assertThat(count(second, "cmdstat_ping")).isGreaterThan(checks + 5));
         for (int version : new int[] {2, 2, 3, 3}) {
             TestClient client = client();
-            assertThat(client.ask("HELLO " + version)).contains("proto");
-            assertThat(client.ask("SET " + keyOf("a") + " meanwhile")).startsWith("-BUSY");
-            assertThat(client.ask("BLPOP " + keyOf("a") + "list 0")).startsWith("-BUSY");
-            assertThat(client.ask("GET " + keyOf("b"))).doesNotStartWith("-");
+            assertThat(client.call("HELLO " + version)).contains("proto");
+            assertThat(client.call("SET " + keyOf("a") + " meanwhile")).startsWith("-BUSY");
+            assertThat(client.call("BLPOP " + keyOf("a") + "list 0")).startsWith("-BUSY");
+            assertThat(client.call("GET " + keyOf("b"))).doesNotStartWith("-");
         }
         assertThat(states).doesNotContain(NodeState.DOWN);
-        assertThat(second.ask("DBSIZE")).as("keys at the stand-in").isEqualTo(":0\r\n");
+        assertThat(second.call("DBSIZE")).as("keys at the stand-in").isEqualTo(":0\r\n");
     }
 
     private void assertKilled(String kind, TestClient client) throws IOException {
-        assertThat(client.ask(kind + " KILL")).isEqualTo(OK);
-        eventually(() -> assertThat(client.ask("GET " + keyOf("a"))).contains("before"));
-        assertThat(client.ask(kind + " KILL")).startsWith("-NOTBUSY");
+        assertThat(client.call(kind + " KILL")).isEqualTo(OK);
+        eventually(() -> assertThat(client.call("GET " + keyOf("a"))).contains("before"));
+        assertThat(client.call(kind + " KILL")).startsWith("-NOTBUSY");
         assertThat(states).doesNotContain(NodeState.DOWN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"SCRIPT", "FUNCTION"})
-    void theScriptCameDirectly(String kind) throws Exception {
+    void scriptStartedDirectlyOnANodeCanBeKilled(String kind) throws Exception {
         start(Duration.ofSeconds(5));
         run(kind, closedLater(new TestClient(firstPort)));
         assertBusyAndNotDown();
@@ -101,7 +101,7 @@ class BusyNodeTest extends OnTwoServers {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     @Tag("long")
-    void theScriptCameThroughTheRouterAndItsReplyIsLate(int loop) throws Exception {
+    void slowScriptSentThroughTheRouterCanBeKilled(int loop) throws Exception {
         start(Duration.ofSeconds(1));
         TestClient caller = List.of(client(), client()).get(loop);
         run("SCRIPT", caller);

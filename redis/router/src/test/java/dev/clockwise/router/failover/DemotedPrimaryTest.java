@@ -45,7 +45,7 @@ class DemotedPrimaryTest {
 
     private static String ask(RedisServer server, String line) throws IOException {
         try (TestClient talk = server.connect()) {
-            return talk.ask(line);
+            return talk.call(line);
         }
     }
 
@@ -58,17 +58,17 @@ class DemotedPrimaryTest {
                         options -> options.withChecks(new Checks(null, 3, 3)));
                 TestClient writer = fleet.talk();
                 TestClient reader = fleet.talk()) {
-            writer.ask("SET k old");
-            assertThat(reader.ask("GET k")).endsWith("old\r\n");
+            writer.call("SET k old");
+            assertThat(reader.call("GET k")).endsWith("old\r\n");
             ask(successor, "SET k new");
             ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
-            address.target(successor.port());
+            address.setTarget(successor.port());
 
-            assertThat(writer.ask("SET k late")).startsWith("-READONLY");
+            assertThat(writer.call("SET k late")).startsWith("-READONLY");
 
-            eventually(() -> assertThat(writer.ask("SET k newer")).isEqualTo("+OK\r\n"));
+            eventually(() -> assertThat(writer.call("SET k newer")).isEqualTo("+OK\r\n"));
             eventually(() -> assertThat(ask(old, "CLIENT LIST")).doesNotContain("name=test"));
-            assertThat(reader.ask("GET k")).endsWith("newer\r\n");
+            assertThat(reader.call("GET k")).endsWith("newer\r\n");
         }
     }
 
@@ -76,31 +76,31 @@ class DemotedPrimaryTest {
     void aReplicaIsDownUntilTheAddressLeadsToAPrimary() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
                 TestClient reader = fleet.talk()) {
-            assertThat(reader.ask("GET k")).isEqualTo("$-1\r\n");
+            assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
             ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
 
             eventually(() ->
-                    assertThat(reader.ask("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
-            address.target(successor.port());
+                    assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
+            address.setTarget(successor.port());
 
-            eventually(() -> assertThat(reader.ask("SET k v")).isEqualTo("+OK\r\n"));
+            eventually(() -> assertThat(reader.call("SET k v")).isEqualTo("+OK\r\n"));
         }
     }
 
     @Test
-    void oneConnectionThatFindsAnotherPrimaryTakesAllThere() throws Exception {
+    void allConnectionsSwitchWhenOneDetectsANewPrimary() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
                 TestClient producer = fleet.talk();
                 TestClient consumer = fleet.talk()) {
-            producer.ask("SET where old");
+            producer.call("SET where old");
             fleet.awaitDone("a");
             ask(successor, "SET where new");
-            address.target(successor.port());
+            address.setTarget(successor.port());
 
             consumer.send("BLPOP", "jobs", "0");
 
-            eventually(() -> assertThat(producer.ask("GET where")).endsWith("new\r\n"));
-            producer.ask("RPUSH jobs one");
+            eventually(() -> assertThat(producer.call("GET where")).endsWith("new\r\n"));
+            producer.call("RPUSH jobs one");
             assertThat(consumer.read()).asString().endsWith("one\r\n");
         }
     }
@@ -127,17 +127,17 @@ class DemotedPrimaryTest {
                 TestClient blocked = fleet.talk();
                 TestClient direct = old.connect()) {
             blocked.send("BLPOP", "jobs", "0");
-            eventually(() -> assertThat(direct.ask("INFO clients")).contains("blocked_clients:1"));
+            eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
             fleet.awaitDone("a");
 
-            address.target(successor.port());
-            for (String line : direct.ask("CLIENT LIST").split("\n", -1)) {
+            address.setTarget(successor.port());
+            for (String line : direct.call("CLIENT LIST").split("\n", -1)) {
                 if (line.contains("name=test") && !line.contains("cmd=blpop")) {
-                    direct.ask("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
+                    direct.call("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
                 }
             }
 
-            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("leads to another server");
+            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("points to another server");
         }
     }
 }

@@ -9,8 +9,8 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.Load;
 import dev.clockwise.router.testing.LoadRules;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -102,17 +102,17 @@ class FaultsTest {
 
     static Stream<Arguments> faults() {
         return Stream.of(
-                Arguments.of("refusing", Fault.REFUSING),
-                Arguments.of("deaf", Fault.DEAF),
-                Arguments.of("swallowing", Fault.SWALLOWING),
-                Arguments.of("mute", Fault.MUTE),
-                Arguments.of("half closed", Fault.HALF_CLOSED),
-                Arguments.of("a little slow", Fault.slow(Duration.ofMillis(10), 1_000_000)),
-                Arguments.of("too slow", Fault.slow(REPLY_TIMEOUT, 1_000_000)),
-                Arguments.of("a thin line", Fault.slow(Duration.ZERO, 3_000)),
-                Arguments.of("reset amid a reply", Fault.resetAfter(1_007)),
-                Arguments.of("reset early", Fault.resetAfter(3)),
-                Arguments.of("stalled amid a reply", Fault.stallAfter(1_007)),
+                Arguments.of("refusing", NetworkFault.REFUSING),
+                Arguments.of("deaf", NetworkFault.DEAF),
+                Arguments.of("swallowing", NetworkFault.SWALLOWING),
+                Arguments.of("mute", NetworkFault.MUTE),
+                Arguments.of("half closed", NetworkFault.HALF_CLOSED),
+                Arguments.of("a little slow", NetworkFault.slow(Duration.ofMillis(10), 1_000_000)),
+                Arguments.of("too slow", NetworkFault.slow(REPLY_TIMEOUT, 1_000_000)),
+                Arguments.of("a thin line", NetworkFault.slow(Duration.ZERO, 3_000)),
+                Arguments.of("reset amid a reply", NetworkFault.resetAfter(1_007)),
+                Arguments.of("reset early", NetworkFault.resetAfter(3)),
+                Arguments.of("stalled amid a reply", NetworkFault.stallAfter(1_007)),
                 Arguments.of("answering HTTP", garbage("HTTP/1.1 400 Bad Request\r\n\r\n")),
                 Arguments.of("answering lengths", garbage("$-7\r\n*99999999999\r\n")),
                 Arguments.of("answering bytes", garbage("\0\1\2\377\r\r\n\n")));
@@ -134,27 +134,27 @@ class FaultsTest {
         return faultsOfEachKind().skip(2);
     }
 
-    private static Fault garbage(String bytes) {
-        return Fault.garbage(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    private static NetworkFault garbage(String bytes) {
+        return NetworkFault.garbage(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faultsOfEachKind")
-    void onTheWayToANode(String name, Fault fault) throws Exception {
-        check(name, false, () -> proxy.become(fault), () -> proxy.become(Fault.NONE));
+    void routerRecoversFromNetworkFaults(String name, NetworkFault fault) throws Exception {
+        check(name, false, () -> proxy.setFault(fault), () -> proxy.setFault(NetworkFault.NONE));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("similarFaults")
     @Tag("exhaustive")
-    void similarFaultsOnTheWayToANode(String name, Fault fault) throws Exception {
-        onTheWayToANode(name, fault);
+    void routerRecoversFromFurtherNetworkFaults(String name, NetworkFault fault) throws Exception {
+        routerRecoversFromNetworkFaults(name, fault);
     }
 
     /** Others stand in: values may be forgotten, but none comes back that a later one has replaced. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("plainFaults")
-    void onTheWayToANodeThatOthersStandInFor(String name, Fault fault) throws Exception {
+    void reroutingRouterRecoversFromNetworkFaults(String name, NetworkFault fault) throws Exception {
         fleet.close();
         fleet = TestFleet.of(
                 folder,
@@ -162,8 +162,8 @@ class FaultsTest {
                 REPLY_TIMEOUT,
                 options ->
                         options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        check(name + ", rerouted", true, () -> proxy.become(fault), () -> {
-            proxy.become(Fault.NONE);
+        check(name + ", rerouted", true, () -> proxy.setFault(fault), () -> {
+            proxy.setFault(NetworkFault.NONE);
             await("all nodes up").atMost(BOUND).until(this::allAreUp);
         });
     }
@@ -171,25 +171,25 @@ class FaultsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("faultsOfOtherKinds")
     @Tag("exhaustive")
-    void otherFaultsOfANodeThatOthersStandInFor(String name, Fault fault) throws Exception {
-        onTheWayToANodeThatOthersStandInFor(name, fault);
+    void reroutingRouterRecoversFromFurtherFaults(String name, NetworkFault fault) throws Exception {
+        reroutingRouterRecoversFromNetworkFaults(name, fault);
     }
 
     @Test
-    void killed() throws Exception {
+    void routerRecoversFromAKilledNode() throws Exception {
         check("killed", true, () -> first.close(), () -> {
             first = RedisServer.start();
-            proxy.target(first.port());
+            proxy.setTarget(first.port());
         });
     }
 
     @Test
-    void stopped() throws Exception {
+    void routerRecoversFromASuspendedNode() throws Exception {
         check("stopped", false, () -> first.signal("STOP"), () -> first.signal("CONT"));
     }
 
     @Test
-    void lostNowAndThen() throws Exception {
+    void routerRecoversFromRepeatedConnectionLoss() throws Exception {
         check(
                 "lost ten times",
                 false,
@@ -198,22 +198,22 @@ class FaultsTest {
                         proxy.resetAll();
                     }
                 },
-                () -> proxy.become(Fault.NONE));
+                () -> proxy.setFault(NetworkFault.NONE));
     }
 
     /** An element for a client that waits may be gone with its node: the client gets an error, and is served when it asks again. */
     @Test
-    void whoWaitsAtANodeThatIsLostIsTold() throws Exception {
+    void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
         try (TestClient waiting = fleet.talk();
                 TestClient other = fleet.talk()) {
-            waiting.send(TestClient.request(TestClient.words("BLPOP " + key + " 0")));
+            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(BOUND).until(() -> blocked() == 1);
             proxy.resetAll();
             assertThat(text(waiting.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
-            waiting.send(TestClient.request(TestClient.words("BLPOP " + key + " 0")));
+            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(BOUND).until(() -> blocked() == 1);
-            await().atMost(BOUND).until(() -> other.ask("RPUSH " + key + " v").startsWith(":"));
+            await().atMost(BOUND).until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
             assertThat(text(waiting.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
@@ -222,7 +222,7 @@ class FaultsTest {
     private int blocked() throws IOException {
         try (TestClient direct = new TestClient(first.port())) {
             return Integer.parseInt(
-                    direct.ask("INFO clients").split("blocked_clients:", -1)[1].split("\r\n", -1)[0]);
+                    direct.call("INFO clients").split("blocked_clients:", -1)[1].split("\r\n", -1)[0]);
         }
     }
 
@@ -240,19 +240,19 @@ class FaultsTest {
 
     /** The node begins to hear after the client was informed of the failure: nothing must be done late. */
     @Test
-    void aTransactionOfWhichACommandFailedIsNotDone() throws Exception {
+    void transactionWithAFailedCommandIsNotExecuted() throws Exception {
         String key = keyOf("a");
         try (TestClient client = fleet.talk()) {
-            proxy.become(Fault.DEAF);
-            assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");
-            assertThat(client.ask("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");
-            assertThat(client.ask("EXEC")).startsWith("-EXECABORT ").contains("node \"a\"");
-            proxy.become(Fault.NONE);
-            await().atMost(BOUND).until(() -> client.ask("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
-            assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SET " + key + " 2")).isEqualTo("+QUEUED\r\n");
-            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n+OK\r\n");
+            proxy.setFault(NetworkFault.DEAF);
+            assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");
+            assertThat(client.call("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");
+            assertThat(client.call("EXEC")).startsWith("-EXECABORT ").contains("node \"a\"");
+            proxy.setFault(NetworkFault.NONE);
+            await().atMost(BOUND).until(() -> client.call("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
+            assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET " + key + " 2")).isEqualTo("+QUEUED\r\n");
+            assertThat(client.call("EXEC")).isEqualTo("*1\r\n+OK\r\n");
         }
     }
 }

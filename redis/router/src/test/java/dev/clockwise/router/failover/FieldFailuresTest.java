@@ -7,8 +7,8 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.testing.Load;
 import dev.clockwise.router.testing.LoadRules;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FieldFailuresTest {
 
     private static final Duration BOUND = Duration.ofSeconds(5);
-    private static final List<Fault> CUT_OFF = List.of(Fault.REFUSING, Fault.SWALLOWING, Fault.DEAF);
+    private static final List<NetworkFault> CUT_OFF =
+            List.of(NetworkFault.REFUSING, NetworkFault.SWALLOWING, NetworkFault.DEAF);
 
     @TempDir
     private Path folder = Path.of("");
@@ -80,13 +81,13 @@ class FieldFailuresTest {
     private String served(String line) {
         return await().atMost(BOUND)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> client.ask(line), reply -> !reply.startsWith("-"));
+                .until(() -> client.call(line), reply -> !reply.startsWith("-"));
     }
 
     private void assertNobodyElseHolds(String key) throws IOException {
         for (int i = 1; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
-                assertThat(node.ask("EXISTS " + key)).isEqualTo(":0\r\n");
+                assertThat(node.call("EXISTS " + key)).isEqualTo(":0\r\n");
             }
         }
     }
@@ -96,21 +97,21 @@ class FieldFailuresTest {
     void anOwnerThatLeavesAndReturnsIsNeverReplaced() throws Exception {
         String key = keyOf("a");
         String gone = "node \"a\" at 127.0.0.1:" + proxies.get(0).port();
-        for (Fault fault : CUT_OFF) {
-            assertThat(client.ask("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            proxies.get(0).become(fault);
-            assertThat(client.ask("GET " + key)).startsWith("-").contains(gone);
-            String second = client.ask("SET " + key + " 2");
+        for (NetworkFault fault : CUT_OFF) {
+            assertThat(client.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+            proxies.get(0).setFault(fault);
+            assertThat(client.call("GET " + key)).startsWith("-").contains(gone);
+            String second = client.call("SET " + key + " 2");
             assertThat(second).startsWith("-").contains(gone);
             assertNobodyElseHolds(key);
-            proxies.get(0).become(Fault.NONE);
+            proxies.get(0).setFault(NetworkFault.NONE);
             /* What was deaf may yet hear what was sent to it, where the client was informed that nobody knows. */
             assertThat(served("GET " + key)).isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
-            assertThat(client.ask("SET " + key + " 3")).isEqualTo("+OK\r\n");
-            proxies.get(0).become(fault);
-            assertThat(client.ask("GET " + key)).startsWith("-").contains(gone);
+            assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
+            proxies.get(0).setFault(fault);
+            assertThat(client.call("GET " + key)).startsWith("-").contains(gone);
             assertNobodyElseHolds(key);
-            proxies.get(0).become(Fault.NONE);
+            proxies.get(0).setFault(NetworkFault.NONE);
             assertThat(served("GET " + key)).isEqualTo("$1\r\n3\r\n");
         }
     }
@@ -121,10 +122,10 @@ class FieldFailuresTest {
         String a = keyOf("a");
         String b = keyOf("b");
         String c = keyOf("c");
-        client.ask("MSET " + a + " A " + b + " B " + c + " C {" + a + "}x AX {" + b + "}x BX");
-        for (Fault fault : CUT_OFF) {
-            proxies.get(0).become(fault);
-            String[] replies = client.ask(
+        client.call("MSET " + a + " A " + b + " B " + c + " C {" + a + "}x AX {" + b + "}x BX");
+        for (NetworkFault fault : CUT_OFF) {
+            proxies.get(0).setFault(fault);
+            String[] replies = client.call(
                             "MGET " + String.join(" ", b, a, c, "{" + a + "}x", "{" + b + "}x", "{" + a, "}{", b, a))
                     .split("\r\n", -1);
             assertThat(replies[0]).isEqualTo("*9");
@@ -144,12 +145,12 @@ class FieldFailuresTest {
             assertThat(values.get(4)).isEqualTo("BX");
             assertThat(values.get(7)).isEqualTo("B");
             assertThat(values.get(8)).startsWith("-");
-            assertThat(client.ask("EXISTS " + a + " " + b)).startsWith("-").contains("node \"a\"");
-            assertThat(client.ask("EXISTS " + b + " " + c)).isEqualTo(":2\r\n");
-            assertThat(client.ask("MSET " + b + " B " + a + " A"))
+            assertThat(client.call("EXISTS " + a + " " + b)).startsWith("-").contains("node \"a\"");
+            assertThat(client.call("EXISTS " + b + " " + c)).isEqualTo(":2\r\n");
+            assertThat(client.call("MSET " + b + " B " + a + " A"))
                     .startsWith("-")
                     .contains("node \"a\"");
-            proxies.get(0).become(Fault.NONE);
+            proxies.get(0).setFault(NetworkFault.NONE);
             assertThat(served("GET " + a)).isEqualTo("$1\r\nA\r\n");
         }
     }
@@ -173,12 +174,12 @@ class FieldFailuresTest {
             load.answered(2);
             System.out.println("all moved: serving again after " + again.toMillis() + " ms; " + load.audit());
         }
-        assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+        assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
     }
 
     /** As before, but nothing breaks: what is in flight ends at the old address. */
     @Test
-    void aNodeThatIsReachedOtherwiseLosesNothing() throws Exception {
+    void changingANodesAddressLosesNoWrites() throws Exception {
         LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of(), false);
         try (Load load = Load.start(fleet, rules, 4)) {
             load.served();
@@ -194,35 +195,35 @@ class FieldFailuresTest {
     /** The old way is slow, and the new one is fast. A client's second command must not be there first. */
     @ParameterizedTest
     @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
-    void aCommandOnTheNewWayWaitsForThoseOnTheOldWay(String second) throws Exception {
+    void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String second) throws Exception {
         client.close();
         fleet.close();
         fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
         client = fleet.talk();
         String key = keyOf("a");
         String sign = keyOf("b");
-        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
         try (TestClient a = nodes.get(0).connect();
                 TestClient b = nodes.get(1).connect()) {
-            proxies.get(0).become(Fault.DEAF);
+            proxies.get(0).setFault(NetworkFault.DEAF);
             client.send("APPEND", key, "1");
             client.send("SET", sign, "the first command has left");
-            await().until(() -> b.ask("EXISTS " + sign).equals(":1\r\n"));
+            await().until(() -> b.call("EXISTS " + sign).equals(":1\r\n"));
             fleet.change(fleet.topology().with(TestFleet.node('a', reached(0).port())));
 
             long before = fleet.requests();
-            client.send(TestClient.request(TestClient.words(second.replace("%s", key))));
+            client.send(TestClient.request(TestClient.splitArguments(second.replace("%s", key))));
             await().until(() -> fleet.requests() > before);
             fleet.awaitDone("a");
-            assertThat(a.ask("EXISTS " + key))
+            assertThat(a.call("EXISTS " + key))
                     .as("the second command stays behind")
                     .isEqualTo(":0\r\n");
 
-            proxies.get(0).become(Fault.NONE);
+            proxies.get(0).setFault(NetworkFault.NONE);
             assertThat(client.readNumber()).isEqualTo(1);
             assertThat(client.read()).asString().isEqualTo("+OK\r\n");
             assertThat(client.read()).asString().doesNotStartWith("-");
-            assertThat(a.ask("GET " + key)).endsWith("2\r\n");
+            assertThat(a.call("GET " + key)).endsWith("2\r\n");
         }
     }
 }

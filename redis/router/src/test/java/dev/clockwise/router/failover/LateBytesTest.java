@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -66,9 +66,9 @@ class LateBytesTest {
 
     private TestClient transaction(TestFleet fleet, String value) throws IOException {
         TestClient client = client(fleet);
-        assertThat(client.ask("WATCH other")).as("it gets its connection").isEqualTo(OK);
-        assertThat(client.ask("MULTI")).isEqualTo(OK);
-        assertThat(client.ask("SET k " + value)).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("WATCH other")).as("it gets its connection").isEqualTo(OK);
+        assertThat(client.call("MULTI")).isEqualTo(OK);
+        assertThat(client.call("SET k " + value)).isEqualTo("+QUEUED\r\n");
         return client;
     }
 
@@ -77,7 +77,7 @@ class LateBytesTest {
         while (old.size() < count) {
             old.add(transaction(fleet, "old"));
         }
-        network.afflictPresent(Fault.DEAF);
+        network.setFaultOnExisting(NetworkFault.DEAF);
         return old;
     }
 
@@ -91,32 +91,34 @@ class LateBytesTest {
     }
 
     private void lateBytesChangeNothing() throws IOException {
-        assertThat(direct.ask("CLIENT LIST")).as("old transactions at the node").doesNotContain(" cmd=watch ");
-        network.become(Fault.NONE);
-        assertThat(direct.ask("GET k")).contains("new");
+        assertThat(direct.call("CLIENT LIST"))
+                .as("old transactions at the node")
+                .doesNotContain(" cmd=watch ");
+        network.setFault(NetworkFault.NONE);
+        assertThat(direct.call("GET k")).contains("new");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void fortyTransactionsArriveAfterANewerWrite(int version) throws Exception {
+    void delayedTransactionsDoNotOverwriteANewerWrite(int version) throws Exception {
         try (TestFleet fleet = fleet()) {
             executeInVain(stranded(fleet, 40));
             TestClient client = client(fleet);
-            client.ask("HELLO " + version);
-            await().until(() -> client.ask("SET k new").equals(OK));
+            client.call("HELLO " + version);
+            await().until(() -> client.call("SET k new").equals(OK));
             lateBytesChangeNothing();
         }
     }
 
     @Test
-    void theServerGetsAnotherAddressMeanwhile() throws Exception {
+    void delayedWriteIsFencedAfterAnAddressChange() throws Exception {
         try (TestFleet fleet = fleet()) {
             List<TestClient> old = stranded(fleet, 1);
-            network.become(Fault.DEAF);
+            network.setFault(NetworkFault.DEAF);
             executeInVain(old);
             fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
             TestClient client = client(fleet);
-            await().until(() -> client.ask("SET k new").equals(OK));
+            await().until(() -> client.call("SET k new").equals(OK));
             lateBytesChangeNothing();
         }
     }
@@ -127,7 +129,7 @@ class LateBytesTest {
             List<TestClient> old = stranded(fleet, 1);
             TestClient client = transaction(fleet, "new");
             executeInVain(old);
-            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + OK);
             lateBytesChangeNothing();
         }
     }
@@ -136,19 +138,20 @@ class LateBytesTest {
     void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
         try (TestFleet fleet = fleet()) {
             TestClient slow = client(fleet);
-            assertThat(slow.ask("SETRANGE big 3000000 x")).startsWith(":");
-            String id = direct.ask("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+            assertThat(slow.call("SETRANGE big 3000000 x")).startsWith(":");
+            String id = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
             assertThat(id).startsWith("\nid=");
-            network.afflictPresent(Fault.slow(Duration.ofMillis(100), 1 << 30));
+            network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
             slow.send("GETSET", "big", "old");
             assertThat(read(slow)).startsWith("-OUTCOMEUNKNOWN");
-            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
-            assertThat(direct.ask("CLIENT LIST")).doesNotContain(id);
+            assertThat(transaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(direct.call("CLIENT LIST")).doesNotContain(id);
         }
     }
 
     private void forbidKill() throws IOException {
-        assertThat(direct.ask("ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking"))
+        assertThat(direct.call(
+                        "ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking"))
                 .isEqualTo(OK);
     }
 
@@ -158,10 +161,10 @@ class LateBytesTest {
         try (TestFleet fleet = fleet()) {
             executeInVain(stranded(fleet, 1));
             TestClient client = client(fleet);
-            client.ask("HELLO 3");
-            assertThat(client.ask("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
-            network.become(Fault.NONE);
-            await().until(() -> client.ask("SET k new").equals(OK));
+            client.call("HELLO 3");
+            assertThat(client.call("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
+            network.setFault(NetworkFault.NONE);
+            await().until(() -> client.call("SET k new").equals(OK));
             lateBytesChangeNothing();
         }
     }
@@ -174,11 +177,11 @@ class LateBytesTest {
             socket.setSoLinger(true, 0);
             try (TestClient blocked = new TestClient(socket)) {
                 blocked.send("BLPOP", "q", "0");
-                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
-                network.afflictPresent(Fault.DEAF);
+                await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
+                network.setFaultOnExisting(NetworkFault.DEAF);
             }
             await().until(() -> fleet.router().clients().all().isEmpty());
-            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(transaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
         }
     }
 
@@ -187,11 +190,11 @@ class LateBytesTest {
         try (TestFleet fleet = fleet()) {
             List<TestClient> old = stranded(fleet, 1);
             TestClient client = client(fleet);
-            client.ask("HELLO 3");
-            assertThat(client.ask("SET k first")).isEqualTo(OK);
-            assertThat(direct.ask("CONFIG SET maxclients 1")).isEqualTo(OK);
+            client.call("HELLO 3");
+            assertThat(client.call("SET k first")).isEqualTo(OK);
+            assertThat(direct.call("CONFIG SET maxclients 1")).isEqualTo(OK);
             executeInVain(old);
-            assertThat(client.ask("SET k new")).isEqualTo(OK);
+            assertThat(client.call("SET k new")).isEqualTo(OK);
             lateBytesChangeNothing();
         }
     }
@@ -203,12 +206,12 @@ class LateBytesTest {
             socket.setSoLinger(true, 0);
             try (TestClient blocked = new TestClient(socket)) {
                 blocked.send("BLPOP", "q", "0");
-                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
-                network.afflictPresent(Fault.DEAF);
+                await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
+                network.setFaultOnExisting(NetworkFault.DEAF);
             }
-            await().until(() -> !direct.ask("CLIENT LIST").contains("cmd=blpop"));
-            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
-            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+            await().until(() -> !direct.call("CLIENT LIST").contains("cmd=blpop"));
+            assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.call("LLEN q")).isEqualTo(":1\r\n");
         }
     }
 }

@@ -45,18 +45,18 @@ class NodesTest {
 
     /** Bytes on their way on a connection that broke would be carried out late: after what came over the next one. */
     @Test
-    void whatIsOnItsWayOnABrokenConnectionIsEndedBeforeTheNextServes() throws Exception {
+    void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
         try (ScriptedNode node = new ScriptedNode(NodesTest::answer);
                 TestFleet fleet = TestFleet.of(folder, List.of(node.port()), Duration.ofMillis(300));
                 TestClient client = fleet.talk()) {
-            assertThat(client.ask("SET k 1")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
             String serving = node.asked().stream()
                     .filter(line -> line.endsWith(" SET k 1"))
                     .map(line -> line.split(" ", 2)[0])
                     .findFirst()
                     .orElseThrow();
-            assertThat(client.ask("SET lost 1")).startsWith("-OUTCOMEUNKNOWN node \"a\" at");
-            await().untilAsserted(() -> assertThat(client.ask("SET k 2")).isEqualTo("+OK\r\n"));
+            assertThat(client.call("SET lost 1")).startsWith("-OUTCOMEUNKNOWN node \"a\" at");
+            await().untilAsserted(() -> assertThat(client.call("SET k 2")).isEqualTo("+OK\r\n"));
             List<String> asked = node.asked();
             int last = asked.size() - 1;
             while (!asked.get(last).endsWith(" SET k 2")) {
@@ -70,21 +70,21 @@ class NodesTest {
     }
 
     @Test
-    void aNodeThatWantsAPasswordIsToldAsThat() throws Exception {
+    void missingNodePasswordIsReported() throws Exception {
         try (RedisServer node = RedisServer.start()) {
             try (TestClient direct = node.connect()) {
-                assertThat(direct.ask("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
+                assertThat(direct.call("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
             }
             try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
                     TestClient client = fleet.talk()) {
-                await().untilAsserted(() -> assertThat(client.ask("SET k 1"))
-                        .contains("it wants a password: write redis://:PASSWORD@HOST:PORT"));
+                await().untilAsserted(() -> assertThat(client.call("SET k 1"))
+                        .contains("it requires a password: write redis://:PASSWORD@HOST:PORT"));
             }
         }
     }
 
     @Test
-    void noClientUsesTheKeyOfTheFence() throws Exception {
+    void clientsCannotAccessTheFenceKey() throws Exception {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port(), two.port()));
@@ -97,14 +97,14 @@ class NodesTest {
                     "RENAME a KEY",
                     "BLPOP KEY 1",
                     "SET KEY 1")) {
-                assertThat(client.ask(command.replace("KEY", Fence.KEY)))
+                assertThat(client.call(command.replace("KEY", Fence.KEY)))
                         .as(command)
                         .startsWith("-ERR key 'clockwise:fence' is reserved");
             }
-            assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SET " + Fence.KEY + " 1")).startsWith("-ERR key 'clockwise:fence' is reserved");
-            assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
-            assertThat(client.ask("DBSIZE")).isEqualTo(":0\r\n");
+            assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET " + Fence.KEY + " 1")).startsWith("-ERR key 'clockwise:fence' is reserved");
+            assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+            assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
         }
     }
 
@@ -115,7 +115,7 @@ class NodesTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 TestClient direct = two.connect()) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', two.port())));
-            String list = direct.ask("CLIENT LIST");
+            String list = direct.call("CLIENT LIST");
             assertThat(list.lines().filter(line -> line.contains(" name=test/")))
                     .as(list)
                     .hasSizeGreaterThanOrEqualTo(2); // one more is there while it is asked for its commands
@@ -124,7 +124,7 @@ class NodesTest {
 
     /** The second topology is left behind on its way, for the third comes while a silent node is waited for. */
     @Test
-    void aNodeOfATopologyThatWasLeftBehindIsConnectedToOnce() throws Exception {
+    void nodeOfASupersededTopologyIsConnectedOnlyOnce() throws Exception {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
@@ -135,7 +135,7 @@ class NodesTest {
             fleet.begin(behind);
             await().until(() -> silent.asked().size() > 1);
             fleet.change(behind.minus("c"));
-            await().untilAsserted(() -> assertThat(direct.ask("CLIENT LIST").lines())
+            await().untilAsserted(() -> assertThat(direct.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(" name=test/"))
                     .hasSize(2));
         }
@@ -143,7 +143,7 @@ class NodesTest {
 
     /** A node need not be a Redis: its replies are made one with those of others. */
     @Test
-    void aReplyThatRedisDoesNotGiveIsAnErrorForItsClient() throws Exception {
+    void malformedNodeReplyBecomesAClientError() throws Exception {
         try (ScriptedNode odd = new ScriptedNode((connection, command) -> switch (command.get(0)) {
                     case "SCAN" -> "*2\r\n$3\r\nfoo\r\n*0\r\n";
                     case "INFO" -> "$12\r\ndb0:keys=1,b\r\n";
@@ -155,40 +155,40 @@ class NodesTest {
                                 : NodesTest.answer(connection, command));
                 TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
                 TestClient client = fleet.talk()) {
-            assertThat(client.ask("SCAN 0")).startsWith("-ERR a node's reply is not one that Redis gives");
-            assertThat(client.ask("INFO")).startsWith("$").contains("db0:keys=2\r\n");
-            assertThat(client.ask("GET k")).isEqualTo(NULL);
+            assertThat(client.call("SCAN 0")).startsWith("-ERR unexpected reply from a node");
+            assertThat(client.call("INFO")).startsWith("$").contains("db0:keys=2\r\n");
+            assertThat(client.call("GET k")).isEqualTo(NULL);
         }
     }
 
     @Test
-    void aNewNodeThatIsSilentDelaysItsTopologyButNotForEver() throws Exception {
+    void unresponsiveNewNodeDelaysTheTopologyOnlyBriefly() throws Exception {
         try (RedisServer one = RedisServer.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 TestClient client = fleet.talk()) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', silent.port())));
             assertThat(fleet.router().fleet().table().topology().nodes()).hasSize(2);
-            assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
     @Test
-    void aNameIsResolved() throws Exception {
+    void hostNamesAreResolved() throws Exception {
         try (RedisServer one = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 TestClient client = fleet.talk()) {
             Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
             fleet.change(fleet.topology().with(named));
-            assertThat(client.ask("SET k 1")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
             Node nobody = Node.of("a").withAddress("redis://no-such-name.invalid:" + one.port());
             fleet.change(fleet.topology().with(nobody));
-            assertThat(client.ask("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
+            assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
         }
     }
 
     @Test
-    void checksTellThatANodeIsDownAndUpAgain() throws Exception {
+    void healthChecksMarkANodeDownAndUpAgain() throws Exception {
         RedisServer first = RedisServer.start();
         int port = first.port();
         try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(OFTEN))) {

@@ -84,7 +84,7 @@ class RerouteTest {
         int holders = 0;
         for (RedisServer server : servers) {
             try (TestClient direct = new TestClient(server.port())) {
-                holders += direct.ask("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
+                holders += direct.call("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
             }
         }
         return holders;
@@ -92,61 +92,61 @@ class RerouteTest {
 
     /** Eject, return, eject. */
     @Test
-    void noValueIsServedThatALaterOneHasReplaced() throws Exception {
+    void overwrittenValueIsNeverServed() throws Exception {
         String key = key();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
-        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
-        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n2\r\n");
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
+        assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(holders(key)).isZero();
-        assertThat(client.ask("SET " + key + " 3")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 3")).isEqualTo(OK);
         stopOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n3\r\n");
+        assertThat(client.call("GET " + key)).isEqualTo("$1\r\n3\r\n");
     }
 
     @Test
-    void whatIsDeletedElsewhereIsGoneWhenItsNodeIsBack() throws Exception {
+    void keyDeletedOnTheFallbackStaysDeletedAfterRecovery() throws Exception {
         String key = key();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
-        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
     }
 
     @Test
-    void aNodeIsFlushedIfMoreWasWrittenThanIsRemembered() throws Exception {
+    void nodeIsFlushedIfTooManyKeysWereRerouted() throws Exception {
         String key = key();
-        assertThat(client.ask("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
+        assertThat(client.call("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
         stopOwner();
         String name = "{" + key + "}" + "k".repeat(1 << 20);
         for (int i = 0; i < 65; i++) {
             client.send("DEL", name + i);
             assertThat(client.read()).asString(StandardCharsets.US_ASCII).isEqualTo(":0\r\n");
         }
-        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
         resumeOwner();
-        assertThat(client.ask("EXISTS " + key + " {" + key + "}untouched")).isEqualTo(":0\r\n");
+        assertThat(client.call("EXISTS " + key + " {" + key + "}untouched")).isEqualTo(":0\r\n");
     }
 
     @Test
-    void whatStandInsHoldLivesForAWhileOnly() throws Exception {
+    void keysOnFallbackNodesExpire() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
-        long life = number(client.ask("PTTL " + key));
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
+        long life = number(client.call("PTTL " + key));
         assertThat(life).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
-        assertThat(client.ask("SET " + key + " 1 PX 100")).isEqualTo(OK);
-        assertThat(number(client.ask("PTTL " + key))).isBetween(-2L, 100L);
-        assertThat(client.ask("SET " + key + " 1 EX 1000")).isEqualTo(OK);
-        assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
-        assertThat(client.ask("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
-        assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(client.call("SET " + key + " 1 PX 100")).isEqualTo(OK);
+        assertThat(number(client.call("PTTL " + key))).isBetween(-2L, 100L);
+        assertThat(client.call("SET " + key + " 1 EX 1000")).isEqualTo(OK);
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(client.call("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
     }
 
     private static long number(String reply) {
@@ -154,83 +154,83 @@ class RerouteTest {
     }
 
     @Test
-    void whatNeedsAConnectionOfItsOwnIsNotRerouted() throws Exception {
+    void transactionsAndBlockingCommandsAreNotRerouted() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("BLPOP " + key + " 1"))
+        assertThat(client.call("BLPOP " + key + " 1"))
                 .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
-        assertThat(client.ask("MULTI")).isEqualTo(OK);
-        assertThat(client.ask("SET " + key + " 1"))
+        assertThat(client.call("MULTI")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1"))
                 .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
-        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
     }
 
     /** What a stand-in holds that is out itself is forgotten when it is back, and keeps nobody else out. */
     @Test
     @Tag("exhaustive")
-    void aNodeIsBackThoughItsStandInIsOut() throws Exception {
+    void nodeRecoversWhileItsFallbackIsDown() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         String standIn = standIn(key);
         RedisServer second = servers.get(standIn.charAt(0) - 'a');
         second.signal("STOP");
         fleet.await(standIn, NodeState.DOWN);
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
-        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
         second.signal("CONT");
         fleet.await(standIn, NodeState.UP);
         stopOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n2\r\n");
+        assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
     }
 
     /** While the owner is out, its stand-in goes, another stands in, and the first is back: each has missed the other's. */
     @Test
     @Tag("exhaustive")
-    void standInsThatTakeTurnsForgetWhatTheyMissed() throws Exception {
+    void alternatingFallbacksDeleteStaleKeys() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         String standIn = standIn(key);
         RedisServer second = servers.get(standIn.charAt(0) - 'a');
         for (int turn = 0; turn < 2; turn++) {
             second.signal("STOP");
             fleet.await(standIn, NodeState.DOWN);
-            assertThat(client.ask("GET " + key))
+            assertThat(client.call("GET " + key))
                     .as("another stands in, turn %s", turn)
                     .isEqualTo(NULL);
-            assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+            assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
             second.signal("CONT");
             fleet.await(standIn, NodeState.UP);
-            assertThat(client.ask("GET " + key))
+            assertThat(client.call("GET " + key))
                     .as("the first stands in again, turn %s", turn)
                     .isEqualTo(NULL);
-            assertThat(client.ask("SET " + key + " 3")).isEqualTo(OK);
+            assertThat(client.call("SET " + key + " 3")).isEqualTo(OK);
         }
         resumeOwner();
-        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(holders(key)).isZero();
     }
 
     /** Where nobody is left to stand in, an owner that answers again is asked for nothing before it has forgotten. */
     @Test
-    void anOwnerForWhichNobodyStandsInServesNothingStale() throws Exception {
+    void ownerWithoutAFallbackServesNoStaleValue() throws Exception {
         String key = key();
-        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
-        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+        assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
         for (int i = 1; i < 3; i++) {
             servers.get(i).signal("STOP");
         }
         fleet.await("b", NodeState.DOWN);
         fleet.await("c", NodeState.DOWN);
         servers.get(0).signal("CONT");
-        String reply = client.ask("GET " + key);
+        String reply = client.call("GET " + key);
         while (reply.startsWith("-NODEDOWN")) {
-            reply = client.ask("GET " + key);
+            reply = client.call("GET " + key);
         }
         assertThat(reply).isEqualTo(NULL);
     }
@@ -242,11 +242,11 @@ class RerouteTest {
     }
 
     @Test
-    void othersAreNotTouched() throws Exception {
-        assertThat(client.ask("MSET x 1 y 2 z 3 u 4 v 5")).isEqualTo(OK);
-        String before = client.ask("MGET x y z u v");
+    void keysNotWrittenDuringAnOutageSurviveRecovery() throws Exception {
+        assertThat(client.call("MSET x 1 y 2 z 3 u 4 v 5")).isEqualTo(OK);
+        String before = client.call("MGET x y z u v");
         stopOwner();
         resumeOwner();
-        assertThat(client.ask("MGET x y z u v")).isEqualTo(before);
+        assertThat(client.call("MGET x y z u v")).isEqualTo(before);
     }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -51,8 +51,8 @@ class NearCacheTest {
         cache = requireNonNull(fleet.router().nearCache());
         client = fleet.talk();
         direct = server.connect();
-        direct.ask("SET k old");
-        direct.ask("HSET h f v");
+        direct.call("SET k old");
+        direct.call("HSET h f v");
         keep("k", "h");
     }
 
@@ -66,7 +66,7 @@ class NearCacheTest {
     }
 
     private void keep(String... keys) {
-        cache.keep(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
+        cache.setKeys(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
     }
 
     private static void until(Callable<Boolean> condition) {
@@ -86,7 +86,7 @@ class NearCacheTest {
         until(() -> {
             long hits = cache.meter().hits();
             long fills = cache.meter().fills();
-            reply.set(talk.ask(line));
+            reply.set(talk.call(line));
             return cache.meter().hits() == hits + 1 && cache.meter().fills() == fills;
         });
         return requireNonNull(reply.get());
@@ -94,11 +94,12 @@ class NearCacheTest {
 
     /** The clients here speak RESP 2, so only the tracking connection begins with HELLO. */
     private void freezeTracking() throws IOException {
-        proxy.cutOff("HELLO");
+        proxy.isolateClient("HELLO");
     }
 
     private long calls(String command) throws IOException {
-        Matcher line = Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(direct.ask("INFO commandstats"));
+        Matcher line =
+                Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(direct.call("INFO commandstats"));
         return line.find() ? Long.parseLong(line.group(1)) : 0;
     }
 
@@ -106,12 +107,12 @@ class NearCacheTest {
     @ValueSource(ints = {2, 3})
     void cachedRepliesEqualThoseOfTheNode(int protocol) throws IOException {
         keep("k", "h", "absent");
-        client.ask("HELLO " + protocol);
-        direct.ask("HELLO " + protocol);
+        client.call("HELLO " + protocol);
+        direct.call("HELLO " + protocol);
         for (String line : List.of("GET k", "GET absent", "HGET h f", "HGET h none", "HGETALL h", "HGETALL absent")) {
-            assertThat(cached(client, line)).as(line).isEqualTo(direct.ask(line));
+            assertThat(cached(client, line)).as(line).isEqualTo(direct.call(line));
         }
-        assertThat(client.ask("GET h")).startsWith("-WRONGTYPE");
+        assertThat(client.call("GET h")).startsWith("-WRONGTYPE");
     }
 
     @Test
@@ -131,10 +132,10 @@ class NearCacheTest {
         until(() -> calls("touch") > touches);
 
         keep();
-        until(() -> direct.ask("INFO clients").contains("tracking_clients:0"));
+        until(() -> direct.call("INFO clients").contains("tracking_clients:0"));
         assertThat(cache.meter().bytes()).isZero();
         long released = calls("get");
-        client.ask("GET k");
+        client.call("GET k");
         assertThat(calls("get")).isEqualTo(released + 1);
     }
 
@@ -142,16 +143,16 @@ class NearCacheTest {
     @ValueSource(strings = {"DEL k", "FLUSHALL"})
     void aChangeAtTheNodeEmptiesTheEntry(String change) throws IOException {
         cached(client, "GET k");
-        direct.ask(change);
-        until(() -> client.ask("GET k").equals("$-1\r\n"));
+        direct.call(change);
+        until(() -> client.call("GET k").equals("$-1\r\n"));
     }
 
     @Test
-    void aClientSeesItsOwnWriteEvenOfAKeyThatItHasNotNamed() throws IOException {
+    void clientSeesItsOwnWriteOfAnUndeclaredKey() throws IOException {
         cached(client, "GET k");
         freezeTracking();
-        client.ask("EVAL return(redis.call('SET','k','new')) 1 other");
-        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
+        client.call("EVAL return(redis.call('SET','k','new')) 1 other");
+        assertThat(client.call("GET k")).isEqualTo(bulk("new"));
     }
 
     @Test
@@ -170,36 +171,36 @@ class NearCacheTest {
         freezeTracking();
         try (TestClient writer = fleet.talk()) {
             for (String line : lines.split(";", -1)) {
-                writer.ask(line);
+                writer.call(line);
             }
         }
-        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
+        assertThat(client.call("GET k")).isEqualTo(bulk("new"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"MGET k", "GETRANGE k 0 -1"})
-    void aValueThatWasReadAtTheNodeNeverGoesBack(String read) throws IOException {
+    void readsStayMonotonicAfterAnUncachedRead(String read) throws IOException {
         cached(client, "GET k");
         freezeTracking();
-        direct.ask("SET k new");
+        direct.call("SET k new");
         client.send((read + "\r\nGET k\r\n").getBytes(UTF_8));
         assertThat(new String(client.read(), UTF_8)).contains("new");
         assertThat(new String(client.read(), UTF_8)).isEqualTo(bulk("new"));
     }
 
     @Test
-    void aKeyThatBecomesHotDoesNotGoBackEither() throws IOException {
+    void readsStayMonotonicWhenAKeyBecomesHot() throws IOException {
         keep("h");
         until(() -> !cache.isCaching("k".getBytes(UTF_8)));
         cached(client, "HGET h f");
-        client.ask("GET k");
+        client.call("GET k");
         keep("h", "k");
         try (TestClient other = fleet.talk()) {
             cached(other, "GET k");
         }
         freezeTracking();
-        direct.ask("SET k new");
-        assertThat(client.ask("GET k"))
+        direct.call("SET k new");
+        assertThat(client.call("GET k"))
                 .as("it waits for a fill, because its earlier read may have been newer")
                 .isEqualTo(bulk("new"));
     }
@@ -209,7 +210,7 @@ class NearCacheTest {
         cached(client, "GET k");
 
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
-        Query get = new Query("get", null);
+        CacheableRead get = new CacheableRead("get", null);
         long now = fleet.router().fleet().controlLoop().nanoTime();
         long mark = now - TimeUnit.HOURS.toNanos(1);
         until(() -> cache.find(key, get, mark, now) != null);
@@ -223,40 +224,40 @@ class NearCacheTest {
         cached(client, "GET k");
         long resets = cache.meter().resets();
         freezeTracking();
-        direct.ask("SET k new");
+        direct.call("SET k new");
         until(() -> cache.meter().resets() > resets);
-        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
-        proxy.become(Fault.NONE);
+        assertThat(client.call("GET k")).isEqualTo(bulk("new"));
+        proxy.setFault(NetworkFault.NONE);
         assertThat(cached(client, "GET k")).isEqualTo(bulk("new"));
 
         proxy.resetAll();
-        direct.ask("SET k newer");
+        direct.call("SET k newer");
         until(() -> cached(client, "GET k").equals(bulk("newer")));
     }
 
     @Test
     void aReadAfterWatchGoesToTheNode() throws IOException {
-        client.ask("WATCH k");
+        client.call("WATCH k");
         until(() -> cache.isCaching("k".getBytes(UTF_8)));
-        assertThat(client.ask("GET k")).isEqualTo(bulk("old"));
-        client.ask("MULTI");
-        client.ask("GET k");
-        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n" + bulk("old"));
+        assertThat(client.call("GET k")).isEqualTo(bulk("old"));
+        client.call("MULTI");
+        client.call("GET k");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + bulk("old"));
         assertThat(cache.meter().hits()).isZero();
     }
 
     @Test
-    void anEntryEndsWithItsKeyThoughTheNodeReportsNothing() throws Exception {
+    void entryExpiresWithItsKeyWithoutAnInvalidation() throws Exception {
         cached(client, "GET k");
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
         Duration ttl = LEASE.dividedBy(2);
         until(() -> {
-            client.ask("SET k brief PX " + ttl.toMillis());
-            client.ask("GET k");
-            Answer answer = key.answers.get(new Query("get", null));
+            client.call("SET k brief PX " + ttl.toMillis());
+            client.call("GET k");
+            CachedReply answer = key.replies.get(new CacheableRead("get", null));
             return answer != null
-                    && answer.livesAt(answer.askedAt + ttl.toNanos() / 2)
-                    && !answer.livesAt(answer.askedAt + ttl.toNanos());
+                    && answer.isValidAt(answer.sentAtNanos + ttl.toNanos() / 2)
+                    && !answer.isValidAt(answer.sentAtNanos + ttl.toNanos());
         });
     }
 
@@ -265,10 +266,10 @@ class NearCacheTest {
         cached(client, "GET k");
         try (RedisServer other = RedisServer.start();
                 TestClient there = other.connect()) {
-            there.ask("SET k moved");
+            there.call("SET k moved");
             fleet.change(
                     fleet.topology().with(TestFleet.node('a', other.port())).withEpoch(2));
-            assertThat(client.ask("GET k")).isEqualTo(bulk("moved"));
+            assertThat(client.call("GET k")).isEqualTo(bulk("moved"));
             assertThat(cached(client, "GET k")).isEqualTo(bulk("moved"));
         }
     }
@@ -277,35 +278,35 @@ class NearCacheTest {
     void aReplyThatDoesNotFitIsNotKept() throws IOException {
         cached(client, "HGET h f");
         String large = "x".repeat(150_000);
-        direct.ask("SET k " + large);
-        until(() -> client.ask("GET k").equals(bulk(large)) && !cache.isCaching("k".getBytes(UTF_8)));
+        direct.call("SET k " + large);
+        until(() -> client.call("GET k").equals(bulk(large)) && !cache.isCaching("k".getBytes(UTF_8)));
         assertThat(cache.meter().bytes()).isLessThan(1000);
         assertThat(cache.isCaching("h".getBytes(UTF_8))).isTrue();
     }
 
     @Test
-    void aWriteBeforeTheLastBeatCostsNoFill() throws IOException {
+    void writeBeforeTheLastHeartbeatNeedsNoCacheFill() throws IOException {
         cached(client, "GET k");
         until(() -> {
-            client.ask("SET other v");
+            client.call("SET other v");
             long touches = calls("touch");
             until(() -> calls("touch") > touches + 2);
             long fills = cache.meter().fills();
             long hits = cache.meter().hits();
-            client.ask("GET k");
+            client.call("GET k");
             return cache.meter().fills() == fills && cache.meter().hits() == hits + 1;
         });
-        assertThat(client.ask("GET k")).isEqualTo(bulk("old"));
+        assertThat(client.call("GET k")).isEqualTo(bulk("old"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"k", "absent"})
     void anEntryExpiresAfterASwapdbThatTheNodeDoesNotReport(String key) throws IOException {
         keep(key);
-        direct.ask("SELECT 1");
-        direct.ask("SET " + key + " swapped");
+        direct.call("SELECT 1");
+        direct.call("SET " + key + " swapped");
         cached(client, "GET " + key);
-        direct.ask("SWAPDB 0 1");
-        until(() -> client.ask("GET " + key).equals(bulk("swapped")));
+        direct.call("SWAPDB 0 1");
+        until(() -> client.call("GET " + key).equals(bulk("swapped")));
     }
 }

@@ -14,7 +14,7 @@ class NodeAddressTest {
     /** A database, or an option, that is left out in silence would let clients read and write elsewhere. */
     @ParameterizedTest
     @ValueSource(strings = {"/3", "/00", "/0/", "/data", "?db=3", "#3", "/?timeout=1s", "/3?x", "/3#x"})
-    void whatFollowsThePortIsRefused(String rest) {
+    void pathOrQueryAfterThePortIsRejected(String rest) {
         for (String before : new String[] {"redis://u:s3cret@10.0.0.1:7000", "rediss://[::1]:7000", "redis://host"}) {
             assertThatThrownBy(() -> NodeAddress.of(Node.of("a").withAddress(before + rest)))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -49,7 +49,7 @@ class NodeAddressTest {
     }
 
     @Test
-    void theDatabaseThatIsServedMayBeNamed() {
+    void databaseZeroIsAccepted() {
         for (String rest : new String[] {"", "/", "/0"}) {
             assertThat(NodeAddress.of(Node.of("a").withAddress("redis://10.0.0.1:7000" + rest)))
                     .hasToString("10.0.0.1:7000");

@@ -18,30 +18,30 @@ class NodeLinkTest {
         private final List<String> why = new ArrayList<>();
 
         @Override
-        public void connected(NodeLink link) {}
+        public void onConnected(NodeLink link) {}
 
         @Override
-        public void received(NodeLink link, ByteBuf reply) {
+        public void onReply(NodeLink link, ByteBuf reply) {
             reply.release();
         }
 
         @Override
-        public void pushed(NodeLink link, ByteBuf push) {
+        public void onPush(NodeLink link, ByteBuf push) {
             push.release();
         }
 
         @Override
-        public void writable() {}
+        public void onWritable() {}
 
         @Override
-        public void lost(NodeLink link, Cause reason) {
+        public void onLost(NodeLink link, DisconnectReason reason) {
             why.add(reason.text());
         }
     }
 
     /** A node that requires a certificate says so after the handshake, in TLS 1.3: that is no fault of the router. */
     @Test
-    void tlsThatFailsLaterIsTheNodesWord() {
+    void tlsFailureAfterTheHandshakeIsReportedAsTheDisconnectReason() {
         for (Throwable thrown : new Throwable[] {
             new DecoderException(new SSLHandshakeException("Received fatal alert: certificate_required")),
             new SSLHandshakeException("Received fatal alert: certificate_required")
@@ -49,12 +49,16 @@ class NodeLinkTest {
             Losses losses = new Losses();
             EmbeddedChannel channel = new EmbeddedChannel();
             NodeLink link = new NodeLink(
-                    losses, new LoopFlush(channel.eventLoop()), RedisProtocol.RESP2, Limits.DEFAULT, Memory.UNBOUNDED);
+                    losses,
+                    new WriteBatcher(channel.eventLoop()),
+                    RedisProtocol.RESP2,
+                    Limits.DEFAULT,
+                    MemoryBudget.UNBOUNDED);
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(losses.why)
-                    .containsExactly("TLS with it failed: Received fatal alert: certificate_required; it wants a client"
-                            + " certificate that it trusts: set nodes.tls.certificate or --nodes-certificate");
+                    .containsExactly("TLS with it failed: Received fatal alert: certificate_required; it requires a"
+                            + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate");
             channel.finishAndReleaseAll();
             assertThat(losses.why).hasSize(1);
         }

@@ -14,7 +14,7 @@ class NodeMeterTest {
 
     /** A time is in the first bucket whose bound it does not exceed. */
     @Test
-    void boundsBelongToTheirBuckets() {
+    void bucketUpperBoundsAreInclusive() {
         assertThat(NodeMeter.bound(0)).isEqualTo(16);
         for (int bucket = 0; bucket < NodeMeter.BUCKETS; bucket++) {
             long bound = NodeMeter.bound(bucket) * 1000;
@@ -28,15 +28,15 @@ class NodeMeterTest {
     }
 
     @Test
-    void whatBecameOfCallsIsCountedByKind() {
+    void outcomesAreCountedByCommandKind() {
         NodeMeter meter = new NodeMeter("a");
-        meter.sent(30);
-        meter.answered(CommandKind.READ, false, 12);
-        meter.took(40_000);
-        meter.answered(CommandKind.READ, true, 8);
-        meter.failed(CommandKind.MODIFY, Failure.Kind.UNKNOWN);
-        meter.failed(CommandKind.MODIFY, Failure.Kind.DOWN);
-        meter.failed(CommandKind.MODIFY, Failure.Kind.OVERLOADED);
+        meter.recordSent(30);
+        meter.recordReply(CommandKind.READ, false, 12);
+        meter.recordLatency(40_000);
+        meter.recordReply(CommandKind.READ, true, 8);
+        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.UNKNOWN);
+        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.DOWN);
+        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.OVERLOADED);
         for (CommandKind kind : CommandKind.values()) {
             for (Outcome outcome : Outcome.values()) {
                 boolean read = outcome == Outcome.ANSWERED || outcome == Outcome.ERROR;
@@ -52,26 +52,26 @@ class NodeMeterTest {
 
     /** What blocks at a node reports nothing of how fast it replies. */
     @Test
-    void callsThatMayTakeLongAreCountedButNotTimed() {
+    void blockingCallsAreCountedButNotTimed() {
         for (boolean blocks : new boolean[] {true, false}) {
             NodeMeter meter = new NodeMeter("a");
             Call call = new Call(Unpooled.copiedBuffer("BLPOP", StandardCharsets.US_ASCII), false) {
                 @Override
-                protected void answered(ByteBuf reply) {
+                protected void onReply(ByteBuf reply) {
                     reply.release();
                 }
 
                 @Override
-                protected void failed(Failure failure) {}
+                protected void onFailure(Failure failure) {}
 
                 @Override
-                protected long blocksNanos() {
+                protected long maxBlockNanos() {
                     return blocks ? Long.MAX_VALUE : 0;
                 }
             }.countedAs(CommandKind.MODIFY);
             call.begin(meter, 1_000, 0);
-            call.sending();
-            call.answer(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
+            call.markSent();
+            call.complete(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
             assertThat(meter.calls(CommandKind.MODIFY, Outcome.ANSWERED)).isEqualTo(1);
             assertThat(meter.sentBytes()).isEqualTo(5);
             assertThat(meter.receivedBytes()).isEqualTo(5);

@@ -29,7 +29,7 @@ class NodeSecretsTest {
     void anIdWithAPasswordIsRefused(String id) {
         assertThatThrownBy(() -> NodeAddress.of(Node.of(id)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("ids are shown everywhere")
+                .hasMessageContaining("ids appear in logs and errors")
                 .hasMessageNotContaining("s3");
     }
 
@@ -54,7 +54,7 @@ class NodeSecretsTest {
                 .thenAccept(
                         result -> why.add(((Handshake.Refused) result).cause().text()));
         Call first = calls.get(0);
-        first.answer(
+        first.complete(
                 Unpooled.copiedBuffer(
                         "-ERR unknown command 'AUTH', with args beginning with: 'someone' 's3cret'\r\n",
                         StandardCharsets.UTF_8),

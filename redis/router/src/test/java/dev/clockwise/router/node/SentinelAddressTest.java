@@ -29,7 +29,7 @@ class SentinelAddressTest {
     }
 
     @Test
-    void theOrderOfTheSentinelsNamesNoOtherServer() {
+    void sentinelOrderDoesNotAffectTheAddress() {
         assertThat(of("redis-sentinel://:secret@b,a/shop")).hasToString("a:26379,b:26379/shop");
     }
 

@@ -26,26 +26,26 @@ class NodeSubscriptionsTest {
 
     /** Each node reports its own keys, wherever the channel's name would belong. */
     @Test
-    void nodesTellOfTheirOwnKeys(@TempDir Path folder) throws Exception {
+    void keyspaceNotificationsArriveFromEveryNode(@TempDir Path folder) throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             RedisServer node = resources.add(RedisServer.start());
             ports.add(node.port());
             try (TestClient talk = new TestClient(node.port())) {
-                assertThat(talk.ask("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
+                assertThat(talk.call("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
             }
         }
         try (TestFleet fleet = TestFleet.of(folder, ports);
                 TestClient listener = fleet.talk();
                 TestClient writer = fleet.talk()) {
-            listener.ask("SUBSCRIBE __keyevent@0__:set");
+            listener.call("SUBSCRIBE __keyevent@0__:set");
             for (int i = 0; i < 20; i++) {
-                writer.ask("SET key" + i + " v");
+                writer.call("SET key" + i + " v");
                 assertThat(text(listener.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
             }
-            listener.ask("RESET");
-            listener.ask("SUBSCRIBE __keyspace@0__:key7");
-            writer.ask("DEL key7 key8");
+            listener.call("RESET");
+            listener.call("SUBSCRIBE __keyspace@0__:key7");
+            writer.call("DEL key7 key8");
             assertThat(text(listener.read())).contains("__keyspace@0__:key7").endsWith("\r\ndel\r\n");
         }
     }
@@ -56,7 +56,7 @@ class NodeSubscriptionsTest {
         try (RedisServer node = RedisServer.start();
                 TestFleet alone = TestFleet.of(own, List.of(node.port()), Duration.ofMillis(500));
                 TestClient listener = alone.talk()) {
-            listener.ask("SUBSCRIBE a");
+            listener.call("SUBSCRIBE a");
             node.signal("STOP");
             try {
                 assertThat(listener.isClosed()).isTrue();

@@ -84,60 +84,60 @@ class RoutedPubSubTest {
         String a = channelOf("a");
         String b = channelOf("b");
         String c = channelOf("c");
-        assertThat(client.ask("SUBSCRIBE " + c + " " + a + " " + b + " " + a)).isEqualTo(array("subscribe", c, ":1"));
+        assertThat(client.call("SUBSCRIBE " + c + " " + a + " " + b + " " + a)).isEqualTo(array("subscribe", c, ":1"));
         assertThat(next(client)).isEqualTo(array("subscribe", a, ":2"));
         assertThat(next(client)).isEqualTo(array("subscribe", b, ":3"));
         assertThat(next(client)).isEqualTo(array("subscribe", a, ":3"));
         for (String channel : List.of(a, b, c)) {
-            assertThat(publisher.ask("PUBLISH " + channel + " hello")).isEqualTo(":1\r\n");
+            assertThat(publisher.call("PUBLISH " + channel + " hello")).isEqualTo(":1\r\n");
             assertThat(next(client)).isEqualTo(array("message", channel, "hello"));
         }
         for (int i = 0; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
-                assertThat(node.ask("PUBSUB CHANNELS"))
+                assertThat(node.call("PUBSUB CHANNELS"))
                         .isEqualTo(array(List.of(a, b, c).get(i)));
             }
         }
-        assertThat(client.ask("GET k"))
+        assertThat(client.call("GET k"))
                 .isEqualTo("-ERR Can't execute 'get': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are"
                         + " allowed in this context\r\n");
-        assertThat(client.ask("PING")).isEqualTo(array("pong", ""));
-        assertThat(client.ask("UNSUBSCRIBE " + b + " none")).isEqualTo(array("unsubscribe", b, ":2"));
+        assertThat(client.call("PING")).isEqualTo(array("pong", ""));
+        assertThat(client.call("UNSUBSCRIBE " + b + " none")).isEqualTo(array("unsubscribe", b, ":2"));
         assertThat(next(client)).isEqualTo(array("unsubscribe", "none", ":2"));
-        assertThat(publisher.ask("PUBLISH " + b + " hello")).isEqualTo(":0\r\n");
-        assertThat(client.ask("RESET")).isEqualTo("+RESET\r\n");
-        assertThat(client.ask("GET k")).isEqualTo("$-1\r\n");
-        assertThat(publisher.ask("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
+        assertThat(publisher.call("PUBLISH " + b + " hello")).isEqualTo(":0\r\n");
+        assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+        assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
+        assertThat(publisher.call("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
     }
 
     @Test
-    void aPatternHearsOfEveryNodeOnce() throws IOException {
-        assertThat(client.ask("HELLO 3")).startsWith("%");
-        assertThat(client.ask("PSUBSCRIBE c*")).isEqualTo(">3\r\n$10\r\npsubscribe\r\n$2\r\nc*\r\n:1\r\n");
+    void patternReceivesEachNodesMessagesOnce() throws IOException {
+        assertThat(client.call("HELLO 3")).startsWith("%");
+        assertThat(client.call("PSUBSCRIBE c*")).isEqualTo(">3\r\n$10\r\npsubscribe\r\n$2\r\nc*\r\n:1\r\n");
         for (String node : List.of("a", "b", "c", "a")) {
             String channel = channelOf(node);
-            assertThat(publisher.ask("PUBLISH " + channel + " " + node)).isEqualTo(":1\r\n");
+            assertThat(publisher.call("PUBLISH " + channel + " " + node)).isEqualTo(":1\r\n");
             assertThat(next(client))
                     .isEqualTo(">" + array("pmessage", "c*", channel, node).substring(1));
         }
-        assertThat(client.ask("GET k")).isEqualTo("_\r\n");
-        assertThat(publisher.ask("PUBSUB NUMPAT")).isEqualTo(":1\r\n");
-        assertThat(client.ask("PUNSUBSCRIBE")).isEqualTo(">3\r\n$12\r\npunsubscribe\r\n$2\r\nc*\r\n:0\r\n");
-        assertThat(client.ask("PUNSUBSCRIBE")).isEqualTo(">3\r\n$12\r\npunsubscribe\r\n_\r\n:0\r\n");
-        assertThat(publisher.ask("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
+        assertThat(client.call("GET k")).isEqualTo("_\r\n");
+        assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":1\r\n");
+        assertThat(client.call("PUNSUBSCRIBE")).isEqualTo(">3\r\n$12\r\npunsubscribe\r\n$2\r\nc*\r\n:0\r\n");
+        assertThat(client.call("PUNSUBSCRIBE")).isEqualTo(">3\r\n$12\r\npunsubscribe\r\n_\r\n:0\r\n");
+        assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
     }
 
     @Test
     void repliesAndMessagesStayWhole() throws Exception {
-        client.ask("HELLO 3");
-        client.ask("SUBSCRIBE c1");
+        client.call("HELLO 3");
+        client.call("SUBSCRIBE c1");
         String value = "v".repeat(5000);
-        client.ask("SET k " + value);
+        client.call("SET k " + value);
         int count = 300;
         Thread busy = new Thread(() -> {
             try {
                 for (int i = 0; i < count; i++) {
-                    publisher.ask("PUBLISH c1 " + "m".repeat(i * 20));
+                    publisher.call("PUBLISH c1 " + "m".repeat(i * 20));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -147,7 +147,7 @@ class RoutedPubSubTest {
         int replies = 0;
         int messages = 0;
         for (int i = 0; i < count; i++) {
-            client.send(TestClient.request(TestClient.words("GET k")));
+            client.send(TestClient.request(TestClient.splitArguments("GET k")));
         }
         while (replies < count || messages < count) {
             String frame = next(client);
@@ -162,18 +162,18 @@ class RoutedPubSubTest {
     }
 
     @Test
-    void transactionsMayPublishButNotListen() throws IOException {
+    void transactionsMayPublishButNotSubscribe() throws IOException {
         String a = channelOf("a");
-        client.ask("SUBSCRIBE " + a);
-        assertThat(publisher.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(publisher.ask("PUBLISH " + a + " hello")).isEqualTo("+QUEUED\r\n");
-        assertThat(publisher.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        client.call("SUBSCRIBE " + a);
+        assertThat(publisher.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo("+QUEUED\r\n");
+        assertThat(publisher.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
         assertThat(next(client)).isEqualTo(array("message", a, "hello"));
-        publisher.ask("MULTI");
-        assertThat(publisher.ask("SUBSCRIBE " + a))
+        publisher.call("MULTI");
+        assertThat(publisher.call("SUBSCRIBE " + a))
                 .isEqualTo("-ERR command 'subscribe' is refused in a transaction: to the nodes of its channels, and a"
                         + " transaction has one node\r\n");
-        assertThat(publisher.ask("EXEC")).startsWith("-EXECABORT");
+        assertThat(publisher.call("EXEC")).startsWith("-EXECABORT");
     }
 
     @Test
@@ -184,20 +184,20 @@ class RoutedPubSubTest {
         try (TestClient ofB = fleet.talk();
                 TestClient ofAll = fleet.talk();
                 TestClient late = fleet.talk()) {
-            client.ask("SUBSCRIBE " + a);
-            ofB.ask("SUBSCRIBE " + b);
-            ofAll.ask("PSUBSCRIBE *");
+            client.call("SUBSCRIBE " + a);
+            ofB.call("SUBSCRIBE " + b);
+            ofAll.call("PSUBSCRIBE *");
             nodes.get(1).close();
             assertThat(ofB.isClosed()).isTrue();
             assertThat(ofAll.isClosed()).isTrue();
-            assertThat(late.ask("SUBSCRIBE " + a + " " + b)).startsWith("-NODEDOWN node \"b\"");
+            assertThat(late.call("SUBSCRIBE " + a + " " + b)).startsWith("-NODEDOWN node \"b\"");
             assertThat(late.isClosed()).isTrue();
-            assertThat(publisher.ask("PUBLISH " + a + " hello")).isEqualTo(":1\r\n");
+            assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":1\r\n");
             assertThat(next(client)).isEqualTo(array("message", a, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
         try (TestClient again = fleet.talk()) {
-            assertThat(again.ask("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
+            assertThat(again.call("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
             untilReply(":1\r\n", "PUBLISH " + b + " hello");
             assertThat(next(again)).isEqualTo(array("message", b, "hello"));
         }
@@ -208,7 +208,7 @@ class RoutedPubSubTest {
         long end = System.nanoTime() + 20_000_000_000L;
         String last = "";
         while (System.nanoTime() < end && !last.equals(reply)) {
-            last = publisher.ask(line);
+            last = publisher.call(line);
         }
         assertThat(last).as(line).isEqualTo(reply);
     }
@@ -224,7 +224,7 @@ class RoutedPubSubTest {
         for (int i = 0; i < channels; i++) {
             all.append(" c").append(i);
         }
-        client.ask(all.toString());
+        client.call(all.toString());
         for (int i = 1; i < channels; i++) {
             next(client);
         }
@@ -234,7 +234,7 @@ class RoutedPubSubTest {
             try {
                 for (int i = 0; !changed.get() || i % channels != 0; i++) {
                     String channel = "c" + i % channels;
-                    if (!publisher.ask("PUBLISH " + channel + " m" + i).equals(":0\r\n")) {
+                    if (!publisher.call("PUBLISH " + channel + " m" + i).equals(":0\r\n")) {
                         sent.add(array("message", channel, "m" + i));
                     } else {
                         sent.add("nobody was there for " + channel);
@@ -262,12 +262,12 @@ class RoutedPubSubTest {
         assertThat(moved).isNotEmpty();
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < channels; i++) {
-                assertThat(publisher.ask("PUBLISH c" + i + " " + round)).isEqualTo(":1\r\n");
+                assertThat(publisher.call("PUBLISH c" + i + " " + round)).isEqualTo(":1\r\n");
                 assertThat(next(client)).isEqualTo(array("message", "c" + i, "" + round));
             }
         }
         try (TestClient node = fresh.connect()) {
-            assertThat(node.ask("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
+            assertThat(node.call("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
         }
     }
 
@@ -277,9 +277,9 @@ class RoutedPubSubTest {
     void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
         List<String> channels = List.of(channelOf("a"), channelOf("b"), channelOf("c"));
         try (TestClient byPattern = fleet.talk()) {
-            byPattern.ask("PSUBSCRIBE c*");
+            byPattern.call("PSUBSCRIBE c*");
             for (String channel : channels) {
-                client.ask("SUBSCRIBE " + channel);
+                client.call("SUBSCRIBE " + channel);
             }
             List<Node> renamed = new ArrayList<>();
             for (int i = 0; i < ids.length(); i++) {
@@ -289,7 +289,7 @@ class RoutedPubSubTest {
             fleet.change(Topology.of(before.rule(), renamed).withEpoch(before.nextEpoch()));
             for (int round = 0; round < 5; round++) {
                 for (String channel : channels) {
-                    publisher.ask("PUBLISH " + channel + " " + round);
+                    publisher.call("PUBLISH " + channel + " " + round);
                     assertThat(next(client)).isEqualTo(array("message", channel, "" + round));
                     assertThat(next(byPattern)).isEqualTo(array("pmessage", "c*", channel, "" + round));
                 }
@@ -298,16 +298,16 @@ class RoutedPubSubTest {
     }
 
     @Test
-    void aNodeThatLeftMayEnd() throws Exception {
+    void stoppingARemovedNodeDoesNotAffectSubscribers() throws Exception {
         String a = channelOf("a");
-        client.ask("SUBSCRIBE " + a);
+        client.call("SUBSCRIBE " + a);
         Topology topology = fleet.topology();
         fleet.change(topology.minus("a"));
         untilReply(":1\r\n", "PUBLISH " + a + " hello");
         assertThat(next(client)).isEqualTo(array("message", a, "hello"));
         nodes.get(0).close();
-        assertThat(client.ask("PING")).isEqualTo(array("pong", ""));
-        assertThat(publisher.ask("PUBLISH " + a + " more")).isEqualTo(":1\r\n");
+        assertThat(client.call("PING")).isEqualTo(array("pong", ""));
+        assertThat(publisher.call("PUBLISH " + a + " more")).isEqualTo(":1\r\n");
         assertThat(next(client)).isEqualTo(array("message", a, "more"));
     }
 
@@ -320,17 +320,17 @@ class RoutedPubSubTest {
                 TestClient talk = fleet.talk();
                 talks.add(talk);
                 if (i % 2 == 0) {
-                    talk.ask("HELLO 3");
+                    talk.call("HELLO 3");
                 }
-                talk.ask("SUBSCRIBE " + a + " own" + i);
+                talk.call("SUBSCRIBE " + a + " own" + i);
                 next(talk);
             }
-            assertThat(publisher.ask("PUBLISH " + a + " hello")).isEqualTo(":2\r\n");
+            assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":2\r\n");
             for (TestClient talk : talks) {
                 assertThat(next(talk)).endsWith(array("message", a, "hello").substring(1));
             }
             for (int i = 0; i < 1000; i += 100) {
-                assertThat(publisher.ask("PUBLISH own" + i + " you")).isEqualTo(":1\r\n");
+                assertThat(publisher.call("PUBLISH own" + i + " you")).isEqualTo(":1\r\n");
                 assertThat(next(talks.get(i)))
                         .endsWith(array("message", "own" + i, "you").substring(1));
             }
@@ -345,10 +345,10 @@ class RoutedPubSubTest {
     @Test
     void aSubscriberThatDoesNotReadIsClosedBeforeItCostsMuch() throws IOException {
         String a = channelOf("a");
-        client.ask("SUBSCRIBE " + a);
+        client.call("SUBSCRIBE " + a);
         String message = "m".repeat(1 << 20);
         int sent = 0;
-        while (publisher.ask("PUBLISH " + a + " " + message).equals(":1\r\n")) {
+        while (publisher.call("PUBLISH " + a + " " + message).equals(":1\r\n")) {
             sent++;
             assertThat(sent).as("messages of 1 MiB that nobody read").isLessThan(100);
         }
@@ -361,30 +361,30 @@ class RoutedPubSubTest {
         } catch (EOFException | java.net.SocketException closed) {
             assertThat(read).isLessThan(sent);
         }
-        assertThat(publisher.ask("PING")).isEqualTo("+PONG\r\n");
+        assertThat(publisher.call("PING")).isEqualTo("+PONG\r\n");
     }
 
     @Test
     void aClientThatQuitsOrGoesIsNotCounted() throws IOException {
         String a = channelOf("a");
-        client.ask("SUBSCRIBE " + a);
-        assertThat(client.ask("QUIT")).isEqualTo("+OK\r\n");
+        client.call("SUBSCRIBE " + a);
+        assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
         untilReply(":0\r\n", "PUBLISH " + a + " nobody");
         try (TestClient other = fleet.talk()) {
-            other.ask("SUBSCRIBE " + a);
-            assertThat(publisher.ask("PUBLISH " + a + " one")).isEqualTo(":1\r\n");
+            other.call("SUBSCRIBE " + a);
+            assertThat(publisher.call("PUBLISH " + a + " one")).isEqualTo(":1\r\n");
         }
         untilReply(":0\r\n", "PUBLISH " + a + " nobody");
     }
 
     @Test
-    void whatANodeRefusesIsToldAndTheClientStays() throws IOException {
+    void rejectedSubscriptionReturnsAnErrorWithoutDisconnecting() throws IOException {
         try (TestClient node = nodes.get(0).connect()) {
-            assertThat(node.ask("ACL SETUSER default -subscribe")).isEqualTo("+OK\r\n");
+            assertThat(node.call("ACL SETUSER default -subscribe")).isEqualTo("+OK\r\n");
             String subscribe = "SUBSCRIBE " + channelOf("a");
-            assertThat(client.ask(subscribe)).startsWith("-NOPERM ").isEqualTo(node.ask(subscribe));
+            assertThat(client.call(subscribe)).startsWith("-NOPERM ").isEqualTo(node.call(subscribe));
         }
-        assertThat(client.ask("GET k")).isEqualTo("$-1\r\n");
+        assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
     }
 }

@@ -39,7 +39,7 @@ class AvailabilityTest {
             fleet.awaitState("d", State.OUT_OF_SYNC);
 
             fleet.fill(KEYS, "new");
-            assertThat(client.ask("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+            assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
             assertThat(fleet.router.router().replication().problem()).isNull();
             assertThat(fleet.router.revision().replication().orElseThrow().outages())
                     .isEmpty();
@@ -68,15 +68,15 @@ class AvailabilityTest {
                 fleet.awaitState("a", State.IN_SYNC);
 
                 for (int i = 0; i < KEYS; i++) {
-                    String reply = client.ask("GETSET k" + i + " new" + i);
+                    String reply = client.call("GETSET k" + i + " new" + i);
                     if (Set.of("a", "b").containsAll(fleet.holders("k" + i))) {
                         assertThat(reply).startsWith("-NODEDOWN node \"b\"").contains("last in-sync copy");
                     } else {
                         assertThat(reply).isEqualTo(bulk("new" + i));
                     }
                 }
-                assertThat(client.ask("INFO server")).startsWith("$");
-                assertThat(client.ask("KEYS *")).startsWith("-TRYAGAIN");
+                assertThat(client.call("INFO server")).startsWith("$");
+                assertThat(client.call("KEYS *")).startsWith("-TRYAGAIN");
             } finally {
                 fleet.server("b").signal("CONT");
             }
@@ -92,18 +92,18 @@ class AvailabilityTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
                 TestClient client = fleet.router.talk()) {
             String key = fleet.keyAt("k", "a", "c");
-            client.ask("SET " + key + " 1");
+            client.call("SET " + key + " 1");
             List<String> dead = List.of("a", "b", "d", "e");
             dead.forEach(fleet::kill);
             dead.forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
 
-            assertThat(client.ask("INCR " + key)).isEqualTo(":2\r\n");
+            assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
         }
     }
 
     @Test
     @Tag("long")
-    void aRouterThatHearsOnlyAMinorityFailsNobodyOver() throws Exception {
+    void routerThatReachesOnlyAMinorityStartsNoFailover() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             long version = fleet.router.revision().version();
             fleet.server("a").signal("STOP");
@@ -125,7 +125,7 @@ class AvailabilityTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
                 TestClient client = fleet.router.talk()) {
             String key = fleet.keyAt("k", "a", "b");
-            client.ask("SET " + key + " 1");
+            client.call("SET " + key + " 1");
             for (String id : List.of("a", "b")) {
                 fleet.server(id).signal("STOP");
                 fleet.awaitState(id, State.OUT_OF_SYNC);
@@ -137,8 +137,8 @@ class AvailabilityTest {
                 fleet.server("a").signal("CONT");
                 fleet.server("b").signal("CONT");
 
-                await(() -> client.ask("GET " + key).equals(bulk("1")));
-                assertThat(client.ask("INCR " + key)).isEqualTo(":2\r\n");
+                await(() -> client.call("GET " + key).equals(bulk("1")));
+                assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
             } finally {
                 fleet.server("c").signal("CONT");
             }
@@ -151,15 +151,15 @@ class AvailabilityTest {
     void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
             try (TestClient oldRouter = fleet.server("c").connect()) {
-                oldRouter.ask("CLIENT SETNAME old/0123abcd,version:1");
-                await(() -> oldRouter.ask("CLIENT INFO").matches("(?s).* age=[2-9].*"));
+                oldRouter.call("CLIENT SETNAME old/0123abcd,version:1");
+                await(() -> oldRouter.call("CLIENT INFO").matches("(?s).* age=[2-9].*"));
                 fleet.kill("a");
                 fleet.awaitState("a", State.OUT_OF_SYNC);
                 fleet.kill("b");
 
-                await(() -> oldRouter.ask("PING").startsWith("+")
+                await(() -> oldRouter.call("PING").startsWith("+")
                         && String.valueOf(fleet.router.router().replication().problem())
-                                .contains("router old/0123abcd, which is of an older release"));
+                                .contains("router old/0123abcd, which runs an older release"));
                 assertThat(fleet.member("b").isInSync()).isTrue();
             }
             fleet.awaitState("b", State.OUT_OF_SYNC);
@@ -178,14 +178,14 @@ class AvailabilityTest {
             String lost = fleet.keyAt("k", "a", "b");
             List.of("a", "b").forEach(fleet::kill);
             List.of("a", "b").forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
-            assertThat(client.ask("GET " + lost)).startsWith("-NODEDOWN");
+            assertThat(client.call("GET " + lost)).startsWith("-NODEDOWN");
 
             fleet.start("a", "--dir", disk.toString());
-            await(() -> !client.ask("GET " + lost).startsWith("-"));
+            await(() -> !client.call("GET " + lost).startsWith("-"));
 
             for (int i = 0; i < KEYS; i++) {
                 boolean isLost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
-                assertThat(client.ask("GET k" + i)).isEqualTo(isLost ? NIL : bulk("new" + i));
+                assertThat(client.call("GET k" + i)).isEqualTo(isLost ? NIL : bulk("new" + i));
             }
             fleet.fill(KEYS, "later");
             fleet.start("b");
@@ -222,7 +222,7 @@ class AvailabilityTest {
                 TestClient costly = fleet.router.talk()) {
             String key = fleet.keyAt("k", "a", "b");
             String other = fleet.keyAt("k", "c");
-            single.ask("MSET " + key + " 1 " + other + " 2");
+            single.call("MSET " + key + " 1 " + other + " 2");
             fleet.server("a").signal("STOP");
             try {
                 costly.send("LCS", key, key);

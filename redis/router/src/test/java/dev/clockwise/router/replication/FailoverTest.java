@@ -40,29 +40,29 @@ class FailoverTest {
                 TestClient client = fleet.router.talk()) {
             fleet.fill(KEYS, "old");
             String key = fleet.keyAt("w", "b");
-            assertThat(client.ask("WAIT 1 0")).isEqualTo(":1\r\n");
+            assertThat(client.call("WAIT 1 0")).isEqualTo(":1\r\n");
             fleet.kill("b");
             for (int i = 0; i < KEYS; i++) {
-                assertThat(client.ask("GET k" + i)).isEqualTo(bulk("old" + i));
+                assertThat(client.call("GET k" + i)).isEqualTo(bulk("old" + i));
             }
-            assertThat(client.ask("INCR " + key)).isEqualTo(":1\r\n");
-            assertThat(client.ask("WAIT 1 0")).isEqualTo(":0\r\n");
+            assertThat(client.call("INCR " + key)).isEqualTo(":1\r\n");
+            assertThat(client.call("WAIT 1 0")).isEqualTo(":0\r\n");
             assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
-            assertThat(client.ask("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+            assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
             fleet.fill(KEYS, "new");
 
             fleet.start("b");
             int writes = 1;
             while (!fleet.member("b").isInSync()) {
-                assertThat(client.ask("GET " + key)).isEqualTo(bulk("" + writes));
-                assertThat(client.ask("INCR " + key)).isEqualTo(":" + ++writes + "\r\n");
+                assertThat(client.call("GET " + key)).isEqualTo(bulk("" + writes));
+                assertThat(client.call("INCR " + key)).isEqualTo(":" + ++writes + "\r\n");
             }
             assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("" + writes));
-            assertThat(client.ask("WAIT 1 0"))
+            assertThat(client.call("WAIT 1 0"))
                     .as("the node has the writes of its absence")
                     .isEqualTo(":1\r\n");
             fleet.assertPlaced(KEYS, "new");
-            assertThat(history(fleet)).anyMatch(line -> line.contains("by a full refill"));
+            assertThat(history(fleet)).anyMatch(line -> line.contains("by a full resync"));
         }
     }
 
@@ -76,13 +76,13 @@ class FailoverTest {
             fleet.fill(KEYS, "old");
             String deleted = fleet.keyAt("d", "b");
             String counter = fleet.keyAt("c", "a", "b");
-            client.ask("SET " + deleted + " v");
+            client.call("SET " + deleted + " v");
             fleet.server("b").signal("STOP");
             try {
-                assertThat(client.ask("INCR " + counter))
+                assertThat(client.call("INCR " + counter))
                         .as("a write waits for the failover of its replica")
                         .isEqualTo(":1\r\n");
-                assertThat(client.ask("DEL " + deleted)).isEqualTo(":1\r\n");
+                assertThat(client.call("DEL " + deleted)).isEqualTo(":1\r\n");
                 await(() -> Stream.of("a", "c")
                                 .mapToLong(fleet.router.router().replication()::hints)
                                 .sum()
@@ -91,7 +91,7 @@ class FailoverTest {
                 fleet.server("b").signal("CONT");
             }
             fleet.awaitState("b", Member.State.IN_SYNC);
-            assertThat(client.ask("GET " + deleted)).isEqualTo("$-1\r\n");
+            assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
             assertThat(fleet.at("b", "GET " + counter)).isEqualTo(bulk("1"));
             assertThat(history(fleet)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
         }
@@ -104,15 +104,15 @@ class FailoverTest {
             long version = fleet.router.router().fleet().table().version();
             try (TestClient live = fleet.server("a").connect();
                     TestClient stale = fleet.server("b").connect()) {
-                live.ask(name + (version + 100));
-                stale.ask(name + version);
+                live.call(name + (version + 100));
+                stale.call(name + version);
                 fleet.at("b", "FLUSHALL");
 
                 await(() -> String.valueOf(fleet.router.router().replication().problem())
                         .contains("router other/0123abcd has no connection to it"));
                 assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
 
-                stale.ask(name + (version + 100));
+                stale.call(name + (version + 100));
                 fleet.awaitState("b", Member.State.IN_SYNC);
             }
         }
@@ -148,9 +148,9 @@ class FailoverTest {
                 TestClient client = fleet.router.talk()) {
             fleet.fill(KEYS, "old");
             String deleted = fleet.keyAt("d", "b");
-            client.ask("SET " + deleted + " v");
+            client.call("SET " + deleted + " v");
             fleet.snapshot("b", disk);
-            client.ask("DEL " + deleted);
+            client.call("DEL " + deleted);
             fleet.fill(KEYS, "new");
             String incarnation = fleet.member("b").incarnation();
             fleet.kill("b");
@@ -158,7 +158,7 @@ class FailoverTest {
             assertThat(fleet.at("b", "GET " + deleted)).isEqualTo(bulk("v"));
             while (!fleet.member("b").isInSync()
                     || fleet.member("b").incarnation().equals(incarnation)) {
-                assertThat(client.ask("GET " + deleted)).isEqualTo("$-1\r\n");
+                assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
             }
             assertThat(fleet.at("b", "GET " + deleted)).isEqualTo("$-1\r\n");
             fleet.assertPlaced(KEYS, "new");
@@ -173,41 +173,41 @@ class FailoverTest {
             String key = fleet.keyAt("k", "a", "b");
             String other = fleet.keyAt("k", "a", "c");
             fleet.at("a", "SET " + key + " unconfirmed");
-            assertThat(client.ask("GET " + key)).isEqualTo(bulk("unconfirmed"));
+            assertThat(client.call("GET " + key)).isEqualTo(bulk("unconfirmed"));
             assertThat(fleet.at("b", "GET " + key))
                     .as("a quorum read writes back")
                     .isEqualTo(bulk("unconfirmed"));
             fleet.kill("b");
             fleet.awaitState("b", Member.State.OUT_OF_SYNC);
-            assertThat(client.ask("SET " + key + " v"))
-                    .startsWith("-NOREPLICAS 1 of this key's 2 copies are in sync, and 2 must be");
-            assertThat(client.ask("GET " + key)).startsWith("-NOREPLICAS");
+            assertThat(client.call("SET " + key + " v"))
+                    .startsWith("-NOREPLICAS 1 of this key's 2 copies are in sync, and a write needs 2");
+            assertThat(client.call("GET " + key)).startsWith("-NOREPLICAS");
             assertThat(fleet.at("a", "GET " + key)).isEqualTo(bulk("unconfirmed"));
-            assertThat(client.ask("SET " + other + " v")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET " + other + " v")).isEqualTo("+OK\r\n");
         }
     }
 
     @Test
-    void anEarlyAnswerDoesNotWaitForTheReplicaButWaitDoes() throws Exception {
+    void primaryAcknowledgmentSkipsReplicasButWaitCommandDoesNot() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20));
                 TestClient client = fleet.router.talk()) {
             String key = fleet.keyAt("k", "a", "b");
             fleet.server("b").signal("STOP");
             try {
-                assertThat(client.ask("SET " + key + " v")).isEqualTo("+OK\r\n");
-                assertThat(client.ask("WAIT 1 20")).isEqualTo(":0\r\n");
+                assertThat(client.call("SET " + key + " v")).isEqualTo("+OK\r\n");
+                assertThat(client.call("WAIT 1 20")).isEqualTo(":0\r\n");
                 assertThat(fleet.member("b").isInSync()).isTrue();
             } finally {
                 fleet.server("b").signal("CONT");
             }
-            assertThat(client.ask("WAIT 1 0")).isEqualTo(":1\r\n");
+            assertThat(client.call("WAIT 1 0")).isEqualTo(":1\r\n");
             assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("v"));
         }
     }
 
     @Test
-    void aCopyThatAReplicaRefusesIsMadeLaterAndSparesItsBatch() throws Exception {
+    void rejectedCopyIsRetriedWithoutFailingItsBatch() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024));
                 TestClient client = fleet.router.talk()) {
@@ -220,7 +220,7 @@ class FailoverTest {
             fleet.at("b", "ACL SETUSER default +restore");
             await(() -> fleet.at("b", "HGET " + hash + " f").equals(bulk("v")));
 
-            assertThat(client.ask("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
+            assertThat(client.call("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
         }
     }
 }

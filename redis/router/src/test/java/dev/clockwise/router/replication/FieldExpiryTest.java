@@ -36,8 +36,8 @@ class FieldExpiryTest {
                     .hasToString("0");
 
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isGreaterThan(fieldTime(node, "HPEXPIRETIME h") + 1000);
-            assertThat(node.ask("HMGET copy expiring lasting")).isEqualTo(node.ask("HMGET h expiring lasting"));
-            assertThat(node.ask("HPTTL copy FIELDS 1 lasting")).isEqualTo("*1\r\n:-1\r\n");
+            assertThat(node.call("HMGET copy expiring lasting")).isEqualTo(node.call("HMGET h expiring lasting"));
+            assertThat(node.call("HPTTL copy FIELDS 1 lasting")).isEqualTo("*1\r\n:-1\r\n");
         }
     }
 
@@ -54,7 +54,7 @@ class FieldExpiryTest {
                     .hasToString("0");
             assertThat(fieldTime(node, "HPTTL copy")).isBetween(1L, 100_000L);
 
-            node.ask("ACL SETUSER default -hkeys");
+            node.call("ACL SETUSER default -hkeys");
             assertThat(step(node, "put", "a", "2", "0", "copy", kind, "-1", payload))
                     .hasToString("0");
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isEqualTo(expiry);
@@ -63,8 +63,8 @@ class FieldExpiryTest {
 
     private static void prepare(TestClient node, int length) throws IOException {
         step(node, "claim");
-        node.ask("HSET h lasting v expiring " + "x".repeat(length));
-        node.ask("HEXPIRE h 600 FIELDS 1 expiring");
+        node.call("HSET h lasting v expiring " + "x".repeat(length));
+        node.call("HEXPIRE h 600 FIELDS 1 expiring");
     }
 
     /** Returns the hash's kind of payload, its time left, and the payload. */
@@ -73,15 +73,23 @@ class FieldExpiryTest {
     }
 
     private static Value step(TestClient node, String name, String... arguments) throws IOException {
-        return parse(node.ask(Stream.concat(
-                        Stream.of("EVAL", NodeScript.source(), "0", name, "incarnation", "0".repeat(18) + "1", "0"),
+        return parse(node.call(Stream.concat(
+                        Stream.of(
+                                "EVAL",
+                                ReplicationScript.source(),
+                                "0",
+                                name,
+                                "incarnation",
+                                "0".repeat(18) + "1",
+                                "0"),
                         Stream.of(arguments))
                 .map(word -> word.getBytes(ISO_8859_1))
                 .toArray(byte[][]::new)));
     }
 
     private static long fieldTime(TestClient node, String command) throws IOException {
-        return ((Value.Number) at(parse(node.ask(TestClient.words(command + " FIELDS 1 expiring"))), 0)).number();
+        return ((Value.Number) at(parse(node.call(TestClient.splitArguments(command + " FIELDS 1 expiring"))), 0))
+                .number();
     }
 
     private static Value parse(byte[] reply) {

@@ -77,7 +77,7 @@ class MemoryPressureTest {
 
             fleet.kill("a");
             for (Map.Entry<String, String> entry : latest.entrySet()) {
-                assertThat(client.ask("GET " + entry.getKey())).isIn("$-1\r\n", bulk(entry.getValue()));
+                assertThat(client.call("GET " + entry.getKey())).isIn("$-1\r\n", bulk(entry.getValue()));
             }
         }
     }
@@ -136,9 +136,9 @@ class MemoryPressureTest {
             assertThat(info(fleet, "b", "used_memory")).isLessThan(3_500_000);
             assertThat(fleet.at("a", "EXISTS " + prefix + (keys - 1))).isEqualTo(":0\r\n");
             for (int i = 0; i < keys - 1; i++) {
-                assertThat(client.ask("DEL " + prefix + i)).isEqualTo(":1\r\n");
+                assertThat(client.call("DEL " + prefix + i)).isEqualTo(":1\r\n");
             }
-            await(() -> client.ask("SET " + prefix + " v").equals(OK));
+            await(() -> client.call("SET " + prefix + " v").equals(OK));
         }
     }
 

@@ -74,13 +74,13 @@ class ReplicatedCommandsTest {
     void aWriteOfEachTypeIsAtAllHoldersWhenItIsAnswered(String key, String write, String read, String part)
             throws IOException {
         try (TestClient client = fleet.router.talk()) {
-            assertThat(client.ask(write)).doesNotStartWith("-");
+            assertThat(client.call(write)).doesNotStartWith("-");
             assertThat(atHolders(key, read)).contains(bulk(part));
-            assertThat(client.ask("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
+            assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
             assertThat(fleet.at(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
-            assertThat(client.ask("PERSIST " + key)).isEqualTo(":1\r\n");
+            assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
             assertThat(atHolders(key, "PTTL " + key)).isEqualTo(":-1\r\n");
-            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+            assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
             assertThat(atHolders(key, "EXISTS " + key)).isEqualTo(":0\r\n");
         }
     }
@@ -88,10 +88,10 @@ class ReplicatedCommandsTest {
     @Test
     void aCommandOnManyKeysReachesTheReplicasOfEachInBothProtocols() throws IOException {
         try (TestClient client = fleet.router.talk()) {
-            client.ask("HELLO 3");
+            client.call("HELLO 3");
             String pairs =
                     IntStream.range(0, 1500).mapToObj(i -> "k" + i + " m" + i).collect(Collectors.joining(" "));
-            assertThat(client.ask("MSET " + pairs)).isEqualTo("+OK\r\n");
+            assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
         }
         fleet.assertPlaced(1500, "m");
         fleet.fill(1500, "p");
@@ -105,7 +105,7 @@ class ReplicatedCommandsTest {
             String pairs = IntStream.range(0, 30)
                     .mapToObj(i -> "{large}" + i + " " + value)
                     .collect(Collectors.joining(" "));
-            assertThat(client.ask("MSET " + pairs)).isEqualTo("+OK\r\n");
+            assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
             for (int i = 0; i < 30; i++) {
                 assertThat(atHolders("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
             }
@@ -120,9 +120,9 @@ class ReplicatedCommandsTest {
             await(() ->
                     fleet.at(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
             for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
-                assertThat(client.ask(line)).startsWith("+");
+                assertThat(client.call(line)).startsWith("+");
             }
-            assertThat(client.ask("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
+            assertThat(client.call("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
             assertThat(atHolders("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
             assertThat(new String(worker.read(), ISO_8859_1)).isEqualTo(bulk("one"));
             assertThat(atHolders("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
@@ -133,9 +133,9 @@ class ReplicatedCommandsTest {
     @Test
     void writesGoOnAfterTheScriptCacheWasFlushed() throws IOException {
         try (TestClient client = fleet.router.talk()) {
-            assertThat(client.ask("SET flushed 1")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("INCR flushed")).isEqualTo(":2\r\n");
+            assertThat(client.call("SET flushed 1")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
+            assertThat(client.call("INCR flushed")).isEqualTo(":2\r\n");
             assertThat(atHolders("flushed", "GET flushed")).isEqualTo(bulk("2"));
         }
     }
@@ -144,15 +144,15 @@ class ReplicatedCommandsTest {
     void listsShowEachKeyOnceAndAFlushKeepsTheNodesInSync() throws IOException {
         long version = fleet.router.revision().version();
         try (TestClient client = fleet.router.talk()) {
-            assertThat(client.ask("FLUSHALL")).isEqualTo("+OK\r\n");
+            assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
             fleet.fill(700, "v");
-            assertThat(client.ask("DBSIZE")).isEqualTo(":700\r\n");
-            assertThat(client.ask("KEYS *")).startsWith("*700\r\n").doesNotContain("clockwise");
-            assertThat(client.ask("GET clockwise:replication"))
+            assertThat(client.call("DBSIZE")).isEqualTo(":700\r\n");
+            assertThat(client.call("KEYS *")).startsWith("*700\r\n").doesNotContain("clockwise");
+            assertThat(client.call("GET clockwise:replication"))
                     .startsWith("-ERR key 'clockwise:replication' is reserved");
-            assertThat(client.ask("FLUSHDB ASYNC")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("DBSIZE")).isEqualTo(":0\r\n");
-            assertThat(client.ask("SET after flush")).isEqualTo("+OK\r\n");
+            assertThat(client.call("FLUSHDB ASYNC")).isEqualTo("+OK\r\n");
+            assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
+            assertThat(client.call("SET after flush")).isEqualTo("+OK\r\n");
         }
         assertThat(atHolders("k1", "EXISTS k1")).isEqualTo(":0\r\n");
         assertThat(fleet.router.revision().version()).isEqualTo(version);
@@ -162,15 +162,15 @@ class ReplicatedCommandsTest {
     void aKeyAboveTheLimitIsCopiedButMayNotGrow() throws IOException {
         String part = "x".repeat(60_000);
         try (TestClient client = fleet.router.talk()) {
-            assertThat(client.ask("SET huge " + part + part))
+            assertThat(client.call("SET huge " + part + part))
                     .startsWith(
                             "-KEYTOOLARGE a value for key huge has 120000 bytes, and a replicated key may have 100000");
-            client.ask("APPEND growing " + part);
-            assertThat(client.ask("APPEND growing " + part)).isEqualTo(":120000\r\n");
+            client.call("APPEND growing " + part);
+            assertThat(client.call("APPEND growing " + part)).isEqualTo(":120000\r\n");
             assertThat(atHolders("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
-            assertThat(client.ask("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
-            assertThat(client.ask("SET growing small")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("APPEND growing x")).isEqualTo(":6\r\n");
+            assertThat(client.call("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
+            assertThat(client.call("SET growing small")).isEqualTo("+OK\r\n");
+            assertThat(client.call("APPEND growing x")).isEqualTo(":6\r\n");
         }
     }
 
@@ -191,29 +191,29 @@ class ReplicatedCommandsTest {
         Random random = new Random(1);
         Supplier<String> add = () -> grow + " {big}1 " + new BigInteger(150_000, random).toString(32);
         try (TestClient client = fleet.router.talk()) {
-            client.ask("DEL {big}1 {big}2");
+            client.call("DEL {big}1 {big}2");
             for (int i = 0; i < 4; i++) {
-                assertThat(client.ask(add.get())).startsWith(":");
+                assertThat(client.call(add.get())).startsWith(":");
             }
-            assertThat(client.ask(add.get())).startsWith("-KEYTOOLARGE");
+            assertThat(client.call(add.get())).startsWith("-KEYTOOLARGE");
             if (grow.equals("RPUSH")) {
-                assertThat(client.ask("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
+                assertThat(client.call("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
             }
 
-            assertThat(client.ask(shrink)).doesNotStartWith("-");
+            assertThat(client.call(shrink)).doesNotStartWith("-");
         }
     }
 
     @Test
-    void aSubscriberHearsOfAWriteOnce() throws IOException {
+    void subscriberGetsOneNotificationPerWrite() throws IOException {
         for (String id : List.of("a", "b", "c")) {
             fleet.at(id, "CONFIG SET notify-keyspace-events KA");
         }
         try (TestClient client = fleet.router.talk();
                 TestClient listener = fleet.router.talk()) {
-            listener.ask("PSUBSCRIBE __keyspace@0__:*");
-            client.ask("HSET {n}1 f v");
-            client.ask("HSET {n}2 f v");
+            listener.call("PSUBSCRIBE __keyspace@0__:*");
+            client.call("HSET {n}1 f v");
+            client.call("HSET {n}2 f v");
             assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}1", "hset");
             assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}2", "hset");
         }

@@ -98,17 +98,17 @@ class ReplicatedScriptsTest {
                         TestClient direct = alone.connect()) {
                     List<List<String>> replies = new ArrayList<>();
                     for (TestClient client : List.of(routed, direct)) {
-                        client.ask("HELLO " + protocol);
-                        client.ask("HSET {s}hash f v");
+                        client.call("HELLO " + protocol);
+                        client.call("HSET {s}hash f v");
                         String loaded = ask(client, "SCRIPT", "LOAD", script);
                         List<String> own =
                                 new ArrayList<>(List.of(loaded, ask(client, "EVAL", script, "1", "{s}", "x")));
                         if (!loaded.startsWith("-")) {
                             own.add(ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x"));
-                            client.ask("MULTI");
+                            client.call("MULTI");
                             ask(client, "EVAL", script, "1", "{s}", "x");
                             ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x");
-                            own.add(client.ask("EXEC"));
+                            own.add(client.call("EXEC"));
                         }
                         replies.add(own);
                     }
@@ -127,9 +127,9 @@ class ReplicatedScriptsTest {
                     .isEqualTo(":1\r\n");
             assertThat(atReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
 
-            client.ask("MULTI");
+            client.call("MULTI");
             ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "two");
-            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:2\r\n");
+            assertThat(client.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
             assertThat(atReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
 
             String failing =
@@ -175,13 +175,13 @@ class ReplicatedScriptsTest {
                     .join()
                     .toString();
 
-            assertThat(client.ask("SCRIPT EXISTS " + sha + " " + "1".repeat(40)))
+            assertThat(client.call("SCRIPT EXISTS " + sha + " " + "1".repeat(40)))
                     .isEqualTo("*2\r\n:1\r\n:0\r\n");
-            assertThat(client.ask("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
+            assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
             assertThat(atReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
 
-            client.ask("SCRIPT FLUSH");
-            assertThat(client.ask("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
+            client.call("SCRIPT FLUSH");
+            assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
         }
     }
 
@@ -194,8 +194,8 @@ class ReplicatedScriptsTest {
             sha = sha(ask(direct, "SCRIPT", "LOAD", script));
         }
         try (TestClient client = fleet.router.talk()) {
-            assertThat(client.ask("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
-            await(() -> client.ask("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
+            assertThat(client.call("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
+            await(() -> client.call("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
         }
     }
 
@@ -206,7 +206,7 @@ class ReplicatedScriptsTest {
             String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
             later.startReplication(topology -> topology.withReplicas(2));
 
-            assertThat(client.ask("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
+            assertThat(client.call("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
             assertThat(later.at(later.holders("{q}").get(1), "HGET {q}job1 data"))
                     .isEqualTo(bulk("data"));
         }

@@ -47,7 +47,7 @@ class RollingServerUpgradeTest {
     private static void writeAll(TestClient client) throws IOException {
         for (int i = 0; i < 10; i++) {
             for (List<String> each : TRAFFIC) {
-                assertThat(client.ask(each.get(0).replace("%", "" + i))).doesNotStartWith("-");
+                assertThat(client.call(each.get(0).replace("%", "" + i))).doesNotStartWith("-");
             }
         }
     }
@@ -76,9 +76,9 @@ class RollingServerUpgradeTest {
                     "XREADGROUP GROUP g worker COUNT 2 STREAMS jobs >",
                     "XDEL jobs 2-1",
                     "RPUSH long" + " x".repeat(9000))) {
-                assertThat(client.ask(line)).doesNotStartWith("-");
+                assertThat(client.call(line)).doesNotStartWith("-");
             }
-            String pending = client.ask("XPENDING jobs g");
+            String pending = client.call("XPENDING jobs g");
             for (RedisBinary binary : upgrades) {
                 for (String id : IDS) {
                     upgrade(fleet, id, binary, client);
@@ -95,11 +95,11 @@ class RollingServerUpgradeTest {
                 }
             }
 
-            assertThat(client.ask("XPENDING jobs g")).isEqualTo(pending);
-            assertThat(client.ask("XREADGROUP GROUP g worker STREAMS jobs >"))
+            assertThat(client.call("XPENDING jobs g")).isEqualTo(pending);
+            assertThat(client.call("XREADGROUP GROUP g worker STREAMS jobs >"))
                     .contains("10-1")
                     .doesNotContain("2-1");
-            assertThat(client.ask("LLEN long")).isEqualTo(":9000\r\n");
+            assertThat(client.call("LLEN long")).isEqualTo(":9000\r\n");
         }
     }
 
@@ -111,14 +111,14 @@ class RollingServerUpgradeTest {
                 TestClient client = fleet.router.talk()) {
             upgrade(fleet, "a", redis8, client);
             String key = fleet.keyAt("h", "a", "b");
-            client.ask("HSET " + key + " f old");
+            client.call("HSET " + key + " f old");
 
             assertThat(ask(client, "EVAL", "return redis.call('HEXPIRE', KEYS[1], 100, 'FIELDS', 1, 'f')", "1", key))
                     .startsWith("-OUTCOMEUNKNOWN")
                     .contains("node \"b\"", "cannot store key " + key + ", which needs HPEXPIRE");
             assertThat(fleet.at("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
 
-            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+            assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
         }
     }
 }

@@ -7,14 +7,14 @@ import dev.clockwise.difference.Change;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.testing.OnTwoServers;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
@@ -37,19 +37,19 @@ class ChangedConnectionsTest extends OnTwoServers {
         for (int version : new int[] {2, 2, 3, 3}) {
             TestClient client = client();
             clients.add(client);
-            assertThat(client.ask("HELLO " + version)).contains("proto");
-            assertThat(client.ask("SET k 1")).isEqualTo(OK);
+            assertThat(client.call("HELLO " + version)).contains("proto");
+            assertThat(client.call("SET k 1")).isEqualTo(OK);
         }
-        first.ask("CLIENT SETNAME " + ClientName.MOVER_PREFIX
+        first.call("CLIENT SETNAME " + ClientName.MOVER_PREFIX
                 + 1); // else a health check may correct the fence before the kill
         setFence(first, 7);
-        assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
+        assertThat(first.call("CLIENT KILL TYPE normal")).startsWith(":");
         for (TestClient client : clients) {
-            eventually(() -> assertThat(client.ask("GET k")).contains("fenced"));
+            eventually(() -> assertThat(client.call("GET k")).contains("fenced"));
         }
         fleet.change(fleet.topology().withEpoch(7));
         for (TestClient client : clients) {
-            eventually(() -> assertThat(client.ask("SET k 1")).isEqualTo(OK));
+            eventually(() -> assertThat(client.call("SET k 1")).isEqualTo(OK));
         }
     }
 
@@ -74,10 +74,10 @@ class ChangedConnectionsTest extends OnTwoServers {
         FaultProxy network = closedLater(FaultProxy.start(firstPort));
         route(Duration.ofSeconds(1), options -> options.withChecks(NO_CHECKS), network.port());
         TestClient client = client();
-        assertThat(client.ask("SET k " + "v".repeat(150_000))).isEqualTo(OK);
-        network.become(Fault.slow(Duration.ZERO, 100_000));
+        assertThat(client.call("SET k " + "v".repeat(150_000))).isEqualTo(OK);
+        network.setFault(NetworkFault.slow(Duration.ZERO, 100_000));
         send(client, "GETDEL k");
-        eventually(() -> assertThat(first.ask("EXISTS k")).isEqualTo(":0\r\n"));
+        eventually(() -> assertThat(first.call("EXISTS k")).isEqualTo(":0\r\n"));
         apply(Change.NODE_LEAVES);
         assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
         eventually(() -> assertThat(count(first, "connected_clients")).isOne());
@@ -92,25 +92,26 @@ class ChangedConnectionsTest extends OnTwoServers {
         CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
                 .thenComposeAsync(
                         unused -> {
-                            NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
-                            NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
+                            NodeConnection one = loop.openExclusive(node, RedisProtocol.RESP2);
+                            NodeConnection two = loop.openExclusive(node, RedisProtocol.RESP2);
                             return NodeClient.over(one)
-                                    .ask("BLPOP", "list", "0")
-                                    .applyToEither(NodeClient.over(two).ask("BLPOP", "list", "0"), element -> element)
+                                    .execute("BLPOP", "list", "0")
+                                    .applyToEither(
+                                            NodeClient.over(two).execute("BLPOP", "list", "0"), element -> element)
                                     .thenCompose(element -> {
                                         (one.pending() > 0 ? one : two).abort();
-                                        return Stages.all(IntStream.range(0, 20)
-                                                .mapToObj(
-                                                        i -> NodeClient.over(loop.exclusive(node, RedisProtocol.RESP2))
-                                                                .ask("PING"))
+                                        return Futures.allOf(IntStream.range(0, 20)
+                                                .mapToObj(i -> NodeClient.over(
+                                                                loop.openExclusive(node, RedisProtocol.RESP2))
+                                                        .execute("PING"))
                                                 .toList());
                                     });
                         },
-                        loop.loop());
+                        loop.eventLoop());
         awaitBlocked(first, 2);
         // The loop stands still meanwhile, so it finds both replies at once.
-        assertThat(loop.loop()
-                        .submit(() -> first.ask("RPUSH list 1 2") + first.ask("PING"))
+        assertThat(loop.eventLoop()
+                        .submit(() -> first.call("RPUSH list 1 2") + first.call("PING"))
                         .get())
                 .startsWith(":2");
         assertThat(pongs).succeedsWithin(Duration.ofSeconds(30));

@@ -25,8 +25,8 @@ import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
@@ -35,7 +35,7 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -76,8 +76,11 @@ class FenceTest {
     }
 
     private static void put(TestClient server, String value) throws IOException {
-        server.send(TestClient.request(Words.word("SET"), Words.word(Fence.KEY), Words.word(value)));
-        assertThat(server.read()).isEqualTo(Words.word(OK));
+        server.send(TestClient.request(
+                RespConversions.toArgument("SET"),
+                RespConversions.toArgument(Fence.KEY),
+                RespConversions.toArgument(value)));
+        assertThat(server.read()).isEqualTo(RespConversions.toArgument(OK));
     }
 
     private Path write(long epoch) throws IOException {
@@ -103,7 +106,7 @@ class FenceTest {
 
     private long fence() throws IOException {
         return Fence.versionOf(
-                direct.ask("GET " + Fence.KEY).lines().skip(1).findFirst().orElse(""));
+                direct.call("GET " + Fence.KEY).lines().skip(1).findFirst().orElse(""));
     }
 
     @Test
@@ -112,16 +115,16 @@ class FenceTest {
                 Router router = Router.connect(source)) {
             assertThat(set(router)).isEqualTo(OK);
             Files.writeString(folder.resolve("topology.yaml"), "clockwise: 1\nversion: 4\nfieldOfALaterRelease: 1\n");
-            put(direct, Fence.text(4, "any"));
-            direct.ask("CLIENT KILL TYPE normal");
+            put(direct, Fence.encode(4, "any"));
+            direct.call("CLIENT KILL TYPE normal");
             await().until(() -> set(router).contains("fenced at version 4"));
 
-            direct.ask("FLUSHALL");
-            direct.ask("CONFIG RESETSTAT");
+            direct.call("FLUSHALL");
+            direct.call("CONFIG RESETSTAT");
 
-            await().until(() -> direct.ask("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
+            await().until(() -> direct.call("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
             assertThat(set(router)).contains("fenced at version 4");
-            assertThat(direct.ask("EXISTS k")).isEqualTo(":0\r\n");
+            assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
             write(4);
             await().until(() -> set(router).equals(OK));
         }
@@ -153,19 +156,19 @@ class FenceTest {
                 "SETRANGE KEY 0 9",
                 "SETRANGE KEY 314572800 x"
             })
-    void aFalseFenceIsCorrected(String command) throws Exception {
+    void invalidFenceIsReplaced(String command) throws Exception {
         if (command.startsWith("SETRANGE")) {
             setFence(direct, 3);
         }
-        direct.ask(command.replace("KEY", Fence.KEY));
+        direct.call(command.replace("KEY", Fence.KEY));
         Warnings.take();
         assertThat(setOnce(source())).isEqualTo(OK);
         assertThat(fence()).isEqualTo(3);
-        Warnings.await("is false");
+        Warnings.await("is invalid");
     }
 
     @Test
-    void aCorrectionThatAnotherHasBegunIsFinished() throws Exception {
+    void fenceRepairStartedByAnotherProcessIsCompleted() throws Exception {
         put(direct, "claim 1.2");
         assertThat(setOnce(source())).isEqualTo(OK);
         assertThat(fence()).isEqualTo(3);
@@ -180,7 +183,7 @@ class FenceTest {
             await().until(() -> {
                 String reply = set(router);
                 assertThat(reply).contains("NODEDOWN");
-                return reply.contains("it is fenced at version 7, and this router knows version 3 only");
+                return reply.contains("it is fenced at version 7, but this router only has version 3");
             });
             assertThat(fence()).isEqualTo(7);
             source.nextAnswer().complete(at(8));
@@ -190,7 +193,7 @@ class FenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"late copy", "missing", "ConfigMap"})
-    void onlyATrueFenceHoldsAgainstAFile(String kind) throws Exception {
+    void onlyAValidFenceBlocksARouterWithAFileStore(String kind) throws Exception {
         Path file = write(3);
         if (kind.equals("ConfigMap")) {
             Path mount =
@@ -211,7 +214,7 @@ class FenceTest {
 
     @Test
     void aRestoredStoreLowersNoFenceEvenAfterARestart() throws Exception {
-        put(direct, Fence.text(10, "earlier"));
+        put(direct, Fence.encode(10, "earlier"));
         assertThat(setOnce(new SteeredSource(at(3)))).contains("the source has version 3 only");
         assertThat(fence()).isEqualTo(10);
     }
@@ -233,7 +236,7 @@ class FenceTest {
                     Router router = checking(source)) {
                 Warnings.take();
                 router.send("EVAL", forge, "1", "k", facts).join();
-                Warnings.await("is false");
+                Warnings.await("is invalid");
                 await().until(() -> fence() == 3);
                 assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
             }
@@ -242,12 +245,12 @@ class FenceTest {
 
     /** The router follows a late copy of the file. A mover has raised the fence, and is about to kill its connection. */
     @Test
-    void aFenceAboveAFileHoldsWhileAMoverIsThere() throws Exception {
+    void fenceAboveTheFileVersionIsKeptWhileAMoverIsConnected() throws Exception {
         try (StoreSource source = source();
                 Router router = checking(source)) {
             assertThat(set(router)).isEqualTo(OK);
             try (TestClient mover = node.connect()) {
-                mover.ask("CLIENT SETNAME clockwise:mover:7/0123abcd,version:8");
+                mover.call("CLIENT SETNAME clockwise:mover:7/0123abcd,version:8");
                 setFence(mover, 9);
                 long before = OnTwoServers.count(direct, "cmdstat_getrange");
                 await().until(() -> OnTwoServers.count(direct, "cmdstat_getrange") > before + 3);
@@ -283,7 +286,7 @@ class FenceTest {
     }
 
     @Test
-    void aForgedFenceThatComesTrueDuringItsCorrectionIsWrittenAgain() throws Exception {
+    void forgedFenceThatBecomesValidDuringRepairIsRestored() throws Exception {
         setFence(direct, 3);
         SteeredSource source = new SteeredSource(at(3));
         try (Router router = checking(source)) {
@@ -303,30 +306,30 @@ class FenceTest {
         try (Router router = checking(source)) {
             assertThat(set(router)).isEqualTo(OK);
             CompletableFuture<Revision> restored = askedAbout(5, source);
-            direct.ask("CLIENT KILL TYPE normal"); // as a mover does before its switch
-            direct.ask("DEL k");
+            direct.call("CLIENT KILL TYPE normal"); // as a mover does before its switch
+            direct.call("DEL k");
             restored.complete(at(3));
             await().untilAsserted(() -> assertThat(set(router)).contains("version 5 or more", "DEL " + Fence.KEY));
             assertThat(fence()).isEqualTo(5);
-            assertThat(direct.ask("EXISTS k")).isEqualTo(":0\r\n");
-            direct.ask("DEL " + Fence.KEY);
+            assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
+            direct.call("DEL " + Fence.KEY);
             await().untilAsserted(() -> assertThat(set(router)).isEqualTo(OK));
         }
     }
 
     @Test
-    void withoutItsStoreARouterNeedsAFenceOfThisRun() throws Exception {
+    void routerWithoutItsStoreNeedsAFenceWithTheCurrentRunId() throws Exception {
         assertThat(setOnce(new SteeredSource(at(3)))).isEqualTo(OK);
         assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
-        put(direct, Fence.text(3, "earlier"));
+        put(direct, Fence.encode(3, "earlier"));
         assertThat(setOnce(new SteeredSource(at(3)).away())).contains("has lost its fence");
-        direct.ask("FLUSHALL");
+        direct.call("FLUSHALL");
         assertThat(setOnce(new SteeredSource(at(3)).away())).contains("has lost its fence");
     }
 
     @Test
     void aServerThatHidesItsRunServesWithoutTheStore() throws Exception {
-        direct.ask("ACL SETUSER default -info");
+        direct.call("ACL SETUSER default -info");
         assertThat(setOnce(new SteeredSource(at(3)))).isEqualTo(OK);
         assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
     }
@@ -357,7 +360,7 @@ class FenceTest {
     void aWaitingCallPassesOnlyIfItsRouteStillHolds(String server) throws Exception {
         switch (server) {
             case "fenced" -> setFence(direct, 5);
-            case "restarted" -> put(direct, Fence.text(3, "earlier"));
+            case "restarted" -> put(direct, Fence.encode(3, "earlier"));
             default -> {}
         }
         SteeredSource source = new SteeredSource(at(3));
@@ -369,13 +372,13 @@ class FenceTest {
             CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
             CompletableFuture<String> stayed = outcome(router.set(keyOf("a", after), "1"));
             FleetLoop loop = router.fleet().controlLoop();
-            await().until(() -> loop.loop().submit(loop::connectionStatuses).get().stream()
+            await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
                     .anyMatch(status -> status.waiting() == 3));
             stored.complete(after);
             assertThat(moved.join()).contains("TRYAGAIN");
             assertThat(flush.join()).contains("TRYAGAIN");
             assertThat(stayed.join()).isEqualTo(OK);
-            assertThat(direct.ask("EXISTS " + keyOf("b", after))).isEqualTo(":0\r\n");
+            assertThat(direct.call("EXISTS " + keyOf("b", after))).isEqualTo(":0\r\n");
             assertThat(router.fleet().statuses()).noneMatch(status -> status.state() == NodeState.DOWN);
         }
     }
@@ -389,9 +392,9 @@ class FenceTest {
             SteeredSource source = new SteeredSource(Revision.of(3, before));
             try (Router router = connect(source)) {
                 assertThat(set(router)).isEqualTo(OK);
-                network.afflictPresent(Fault.MUTE);
+                network.setFaultOnExisting(NetworkFault.MUTE);
                 CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", after)));
-                await().until(() -> direct.ask("INFO commandstats").contains("strlen"));
+                await().until(() -> direct.call("INFO commandstats").contains("strlen"));
                 source.nextAnswer().complete(after);
                 setFence(direct, 5);
                 network.resetAll();
@@ -410,27 +413,27 @@ class FenceTest {
     @Test
     void aHandshakeWithoutTheFencingStepNeverReadsTheFence() throws Exception {
         setFence(direct, 5);
-        direct.ask("CONFIG RESETSTAT");
+        direct.call("CONFIG RESETSTAT");
         EventLoop loop = loops.loops().get(0);
         Dialer dialer = Sentinels.newDialer(loops, loop, PATIENT, Handshake.Step.NONE);
         CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
                 .thenComposeAsync(
-                        unfenced -> NodeClient.over(mover(unfenced, 3)).ask("SET", "k", "1"), loop);
+                        unfenced -> NodeClient.over(mover(unfenced, 3)).execute("SET", "k", "1"), loop);
         assertThat(reply.join()).hasToString("OK");
-        assertThat(direct.ask("INFO commandstats")).doesNotContain("getrange");
+        assertThat(direct.call("INFO commandstats")).doesNotContain("getrange");
     }
 
     @Test
-    void aNewNameGoesBehindTheCallsThatWait() {
+    void clientRenameIsSentAfterQueuedCalls() {
         CompletableFuture<String> names = dial(new SteeredSource(at(3)), dialer -> {
             long[] version = {3};
             NodeConnection connection = NodeConnection.exclusive(
                     TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
-            CompletableFuture<?> old = NodeClient.over(connection).ask("CLIENT", "GETNAME");
+            CompletableFuture<?> old = NodeClient.over(connection).execute("CLIENT", "GETNAME");
             version[0] = 4;
             connection.rename();
             return old.thenCombine(
-                    NodeClient.over(connection).ask("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
+                    NodeClient.over(connection).execute("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
         });
         assertThat(names.join()).matches(".*,version:3 .*,version:4");
     }
@@ -462,12 +465,12 @@ class FenceTest {
         CompletableFuture<Revision> late = source.nextAnswer();
         CompletableFuture<Long> raised = dial(source, dialer -> {
             NodeConnection connection = mover(dialer, 3);
-            return NodeClient.over(connection).ask("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
+            return NodeClient.over(connection).execute("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
         });
         await().until(() -> source.reads.get() == 1);
         source.nextAnswer().complete(at(7));
         assertThat(raise(source, 7).join()).isEqualTo(7);
-        direct.ask(meanwhile);
+        direct.call(meanwhile);
         late.complete(at(3));
         assertThat(raised.join()).isEqualTo(7).isEqualTo(fence());
     }

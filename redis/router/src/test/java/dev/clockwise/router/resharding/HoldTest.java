@@ -7,8 +7,8 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
@@ -59,7 +59,7 @@ class HoldTest extends OnTwoServers {
 
     private void awaitNames() {
         for (TestClient server : List.of(first, second)) {
-            eventually(() -> assertThat(server.ask("CLIENT LIST").lines())
+            eventually(() -> assertThat(server.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(",version:"))
                     .isNotEmpty()
                     .allMatch(
@@ -80,11 +80,11 @@ class HoldTest extends OnTwoServers {
     @Test
     void commandsWaitInOrderAndOtherClientsGoOn() throws Exception {
         copy();
-        assertThat(client.ask("INCR " + moves)).isEqualTo(ONE);
+        assertThat(client.call("INCR " + moves)).isEqualTo(ONE);
         hold();
         submit(client, "INCR " + moves, "INCR " + stays, "INCR " + moves);
-        assertThat(client().ask("INCR " + stays)).isEqualTo(ONE);
-        second.ask("SET " + moves + " 10");
+        assertThat(client().call("INCR " + stays)).isEqualTo(ONE);
+        second.call("SET " + moves + " 10");
         switchOver();
 
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(":11\r\n:2\r\n:12\r\n");
@@ -99,22 +99,22 @@ class HoldTest extends OnTwoServers {
             fleet.change(fleet.topology().with(TestFleet.node('a', old.port())));
             copy();
             hold();
-            old.become(Fault.DEAF);
+            old.setFault(NetworkFault.DEAF);
             submit(client, "SET " + stays + " 1", "MSET " + stays + " 2 " + moves + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
             fleet.awaitDone("a");
-            assertThat(first.ask("GET " + stays))
+            assertThat(first.call("GET " + stays))
                     .as("the held command stays behind")
                     .isEqualTo(NULL);
 
-            old.become(Fault.NONE);
+            old.setFault(NetworkFault.NONE);
             assertThat(reply(client) + reply(client)).isEqualTo("+OK\r\n+OK\r\n");
             assertThat(value(first, "GET " + stays)).hasToString("2");
         }
     }
 
     @Test
-    void allThatMayTouchAMovingKeyWaits() throws Exception {
+    void everyCommandThatMayTouchAMovingKeyIsHeld() throws Exception {
         copy();
         hold();
         List<TestClient> waiting = new ArrayList<>();
@@ -135,8 +135,8 @@ class HoldTest extends OnTwoServers {
             submit(talk, line);
             waiting.add(talk);
         }
-        assertThat(client.ask("INFO")).contains("clockwise_nodes:1");
-        assertThat(client.ask("GET " + stays)).isEqualTo(NULL);
+        assertThat(client.call("INFO")).contains("clockwise_nodes:1");
+        assertThat(client.call("GET " + stays)).isEqualTo(NULL);
         switchOver();
 
         for (TestClient talk : waiting) {
@@ -147,32 +147,32 @@ class HoldTest extends OnTwoServers {
     }
 
     @Test
-    void onlyTheWritesOfABigKeyWaitAndTheyWaitOnThroughTheSwitch() throws Exception {
+    void onlyWritesToABigKeyArePausedUntilAfterTheCutover() throws Exception {
         copy();
         fleet.serve(fleet.revision().thenPausing(List.of(moves.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
         submit(client, "INCR " + moves);
         TestClient other = client();
-        assertThat(other.ask("GET " + moves)).isEqualTo(NULL);
-        assertThat(other.ask("INCR " + moves + "small")).isEqualTo(ONE);
+        assertThat(other.call("GET " + moves)).isEqualTo(NULL);
+        assertThat(other.call("INCR " + moves + "small")).isEqualTo(ONE);
         hold();
         switchOver();
 
         assertThat(reply(client)).isEqualTo(ONE);
-        assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
+        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
     }
 
     @Test
-    void blockedConnectionsTakeTheNameAndTheirCommandsGoOn() throws Exception {
+    void blockedConnectionsAreRenamedAndTheirCommandsResume() throws Exception {
         TestClient staying = client();
         send(client, "BLPOP " + moves + " 0");
         send(staying, "BLPOP " + stays + " 0");
         awaitBlocked(first, 2);
         copy();
         hold();
-        first.ask("RPUSH " + moves + " old");
-        first.ask("RPUSH " + stays + " here");
+        first.call("RPUSH " + moves + " old");
+        first.call("RPUSH " + stays + " here");
         assertThat(reply(staying)).contains("here");
-        second.ask("RPUSH " + moves + " new");
+        second.call("RPUSH " + moves + " new");
         switchOver();
 
         assertThat(reply(client)).contains("new");
@@ -180,34 +180,34 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void xreadMissesNoEntry() throws Exception {
-        first.ask("XADD " + moves + " 1-1 f before");
+        first.call("XADD " + moves + " 1-1 f before");
         send(client, "XREAD BLOCK 0 STREAMS " + moves + " " + moves + "empty $ $");
         awaitBlocked(first, 1);
         copy();
         hold();
-        second.ask("XADD " + moves + " 1-1 f before");
-        second.ask("XADD " + moves + " 2-1 f after");
-        second.ask("XADD " + moves + "empty 1-1 f first");
+        second.call("XADD " + moves + " 1-1 f before");
+        second.call("XADD " + moves + " 2-1 f after");
+        second.call("XADD " + moves + "empty 1-1 f first");
         switchOver();
 
         assertThat(reply(client)).contains("after", "first").doesNotContain("before");
     }
 
     @Test
-    void openTransactionsDoNotDelayTheNamesAndGetNoError() throws Exception {
+    void openTransactionsDoNotDelayTheHoldOrFail() throws Exception {
         TestClient touched = client();
         TestClient untouched = client();
-        touched.ask("WATCH " + moves);
-        untouched.ask("WATCH " + stays);
+        touched.call("WATCH " + moves);
+        untouched.call("WATCH " + stays);
         for (TestClient talk : List.of(client, touched, untouched)) {
-            talk.ask("MULTI");
-            talk.ask("INCR " + (talk == untouched ? stays : moves));
+            talk.call("MULTI");
+            talk.call("INCR " + (talk == untouched ? stays : moves));
         }
         copy();
         hold();
         send(client, "EXEC");
-        assertThat(touched.ask("EXEC")).isEqualTo("*-1\r\n");
-        assertThat(untouched.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(touched.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(untouched.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
         switchOver();
 
         assertThat(reply(client)).isEqualTo("*1\r\n:1\r\n");
@@ -219,7 +219,7 @@ class HoldTest extends OnTwoServers {
         Revision holding = overdue();
         fleet.serve(holding);
 
-        assertThat(client.ask("INCR " + moves)).isEqualTo(ONE);
+        assertThat(client.call("INCR " + moves)).isEqualTo(ONE);
         assertThat(fleet.revision()).isEqualTo(holding.then(holding.topology()));
         assertThat(value(first, "GET " + moves)).hasToString("1");
     }
@@ -234,58 +234,58 @@ class HoldTest extends OnTwoServers {
     void theJoiningNodeHasScriptsAndListenersBeforeTheSwitch() throws Exception {
         TestClient listener = client();
         Value early = value(client, "SCRIPT LOAD return(1)");
-        listener.ask("SUBSCRIBE " + moves);
+        listener.call("SUBSCRIBE " + moves);
         copy();
         Value late = value(client, "SCRIPT LOAD return(2)");
-        listener.ask("SUBSCRIBE " + moves + "late");
+        listener.call("SUBSCRIBE " + moves + "late");
 
         eventually(() -> {
             assertThat(value(second, "SCRIPT EXISTS " + early + " " + late)).hasToString("[1, 1]");
-            assertThat(second.ask("PUBSUB CHANNELS")).startsWith("*2");
+            assertThat(second.call("PUBSUB CHANNELS")).startsWith("*2");
         });
         hold();
         switchOver();
-        client.ask("PUBLISH " + moves + " hello");
+        client.call("PUBLISH " + moves + " hello");
         assertThat(reply(listener)).contains("hello");
     }
 
     @Test
     void aScanMissesNoKeyThatMovesToANodeWhichItHasPassed() throws Exception {
         apply(Change.NODE_JOINS);
-        client.ask("MSET " + stays + " 1 " + moves + " 1");
+        client.call("MSET " + stays + " 1 " + moves + " 1");
         Value cursor = ((Value.Values) value(client, "SCAN 0")).values().get(0);
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
-        first.ask("SET " + moves + " 1");
+        first.call("SET " + moves + " 1");
         assertThat(value(client, "SCAN " + cursor)).hasToString("[0, [" + moves + "]]");
-        assertThat(client.ask("KEYS *")).startsWith("*2");
+        assertThat(client.call("KEYS *")).startsWith("*2");
         switchOver();
 
-        assertThat(client.ask("SCAN " + cursor)).contains(moves);
+        assertThat(client.call("SCAN " + cursor)).contains(moves);
     }
 
     @Test
     void countsHideTheFence() throws Exception {
-        first.ask("SET clockwise:fence 1");
-        assertThat(client.ask("INFO keyspace")).doesNotContain("db0");
-        client.ask("SET k v");
-        assertThat(client.ask("DBSIZE")).isEqualTo(ONE);
-        assertThat(client.ask("INFO keyspace")).contains("db0:keys=1,expires=0");
+        first.call("SET clockwise:fence 1");
+        assertThat(client.call("INFO keyspace")).doesNotContain("db0");
+        client.call("SET k v");
+        assertThat(client.call("DBSIZE")).isEqualTo(ONE);
+        assertThat(client.call("INFO keyspace")).contains("db0:keys=1,expires=0");
     }
 
     @Test
-    void standInsLeaveAMoveAloneAndNoOldValueComesBack() throws Exception {
+    void movingKeysAreNotReroutedAndNoStaleValueReturns() throws Exception {
         fleet.close();
         RedisServer lost = closedLater(RedisServer.start());
         route(Duration.ofSeconds(5), options -> options.withPolicy(FailurePolicy.REROUTE), firstPort, lost.port());
         lost.close();
         fleet.await("b", NodeState.DOWN);
         TestClient talk = client();
-        assertThat(talk.ask("SET " + moves + " new")).isEqualTo(OK);
+        assertThat(talk.call("SET " + moves + " new")).isEqualTo(OK);
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
-        first.ask("SET " + moves + " old");
+        first.call("SET " + moves + " old");
 
-        assertThat(talk.ask("SET " + moves + " newer")).contains("a key that moves is not rerouted");
+        assertThat(talk.call("SET " + moves + " newer")).contains("a key that moves is not rerouted");
         switchOver();
-        eventually(() -> assertThat(talk.ask("GET " + moves)).isEqualTo(NULL));
+        eventually(() -> assertThat(talk.call("GET " + moves)).isEqualTo(NULL));
     }
 }

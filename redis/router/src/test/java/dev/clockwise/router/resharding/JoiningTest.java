@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -39,18 +39,18 @@ class JoiningTest {
                 TestClient direct = joining.connect();
                 TestClient client = fleet.talk()) {
             String flushed =
-                    client.ask("SCRIPT LOAD return(1)").lines().toList().get(1);
-            assertThat(client.ask("SCRIPT FLUSH")).isEqualTo(OK);
-            String kept = client.ask("SCRIPT LOAD return(2)").lines().toList().get(1);
+                    client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
+            assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
+            String kept = client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
             client.send(
                     "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
             boolean hasFunctions = !read(client).contains("unknown command");
-            network.become(downAtFirst ? Fault.REFUSING : Fault.NONE);
+            network.setFault(downAtFirst ? NetworkFault.REFUSING : NetworkFault.NONE);
             fleet.change(fleet.topology().plus(TestFleet.node('b', network.port())));
-            network.become(Fault.NONE);
-            await().until(() -> direct.ask("EVALSHA " + kept + " 0").equals(":2\r\n"));
-            await().until(() -> !hasFunctions || direct.ask("FCALL three 0").equals(":3\r\n"));
-            assertThat(direct.ask("EVALSHA " + flushed + " 0")).startsWith("-NOSCRIPT");
+            network.setFault(NetworkFault.NONE);
+            await().until(() -> direct.call("EVALSHA " + kept + " 0").equals(":2\r\n"));
+            await().until(() -> !hasFunctions || direct.call("FCALL three 0").equals(":3\r\n"));
+            assertThat(direct.call("EVALSHA " + flushed + " 0")).startsWith("-NOSCRIPT");
         }
     }
 
@@ -66,12 +66,12 @@ class JoiningTest {
                 TestClient direct = old.connect();
                 TestClient subscriber = fleet.talk();
                 TestClient publisher = fleet.talk()) {
-            subscriber.ask(how.substring(0, how.indexOf(',')));
-            network.become(Fault.DEAF);
+            subscriber.call(how.substring(0, how.indexOf(',')));
+            network.setFault(NetworkFault.DEAF);
             (how.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
             fleet.change(fleet.topology().plus(TestFleet.node('b', next.port())).minus("a"));
             publisher.send("PUBLISH", "news", "second");
-            network.become(Fault.slow(Duration.ofMillis(100), 1 << 30));
+            network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
             assertThat(read(subscriber)).contains("first");
             assertThat(read(subscriber)).contains("second");
         }

@@ -6,8 +6,8 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +50,7 @@ class MovedBlockingTest extends OnTwoServers {
         for (Wait wait : WAITS) {
             if (wait.command().startsWith("XREADGROUP")) {
                 for (TestClient server : List.of(first, second)) {
-                    assertThat(server.ask("XGROUP CREATE " + key(wait) + " block $ MKSTREAM"))
+                    assertThat(server.call("XGROUP CREATE " + key(wait) + " block $ MKSTREAM"))
                             .isEqualTo(OK);
                 }
             }
@@ -74,7 +74,7 @@ class MovedBlockingTest extends OnTwoServers {
             assertThat(timeIn(seen, wait.command().replace("#", key(wait))))
                     .as(wait.command())
                     .isStrictlyBetween(wait.time() / 2.0, (double) wait.time());
-            assertThat(producer.ask(wait.push().replace("#", key(wait)))).doesNotStartWith("-");
+            assertThat(producer.call(wait.push().replace("#", key(wait)))).doesNotStartWith("-");
             assertThat(reply(client.getValue())).as(wait.command()).contains("element");
         }
     }
@@ -85,12 +85,12 @@ class MovedBlockingTest extends OnTwoServers {
 
     private TestClient monitor() throws IOException {
         TestClient monitor = closedLater(new TestClient(secondPort));
-        assertThat(monitor.ask("MONITOR")).isEqualTo(OK);
+        assertThat(monitor.call("MONITOR")).isEqualTo(OK);
         return monitor;
     }
 
     private String seenBy(TestClient monitor) throws IOException {
-        assertThat(second.ask("ECHO the-end")).contains("the-end");
+        assertThat(second.call("ECHO the-end")).contains("the-end");
         StringBuilder seen = new StringBuilder();
         for (String line = reply(monitor); !line.contains("the-end"); line = reply(monitor)) {
             seen.append(line.replace("\"", ""));
@@ -108,12 +108,12 @@ class MovedBlockingTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void anEndlessWaitFollowsThereAndBackAndLaterCommandsStayBehindIt(int version) throws Exception {
+    void commandWithoutTimeoutFollowsItsKeyAwayAndBackInOrder(int version) throws Exception {
         route(firstPort);
         Topology before = fleet.topology();
         String key = keyOf("b");
         TestClient client = client();
-        assertThat(client.ask("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + version)).contains("proto");
         send(client, "BLPOP " + key + " 0");
         send(client, "LLEN " + key);
         awaitBlocked(first, 1);
@@ -124,7 +124,7 @@ class MovedBlockingTest extends OnTwoServers {
         returnTo(before);
         awaitBlocked(first, 1);
         awaitBlocked(second, 0);
-        assertThat(client().ask("RPUSH " + key + " one two")).isEqualTo(":2\r\n");
+        assertThat(client().call("RPUSH " + key + " one two")).isEqualTo(":2\r\n");
         assertThat(reply(client)).contains("one");
         assertThat(reply(client)).isEqualTo(":1\r\n");
     }
@@ -165,12 +165,12 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         send(client, "BLPOP " + key + " 0");
         awaitBlocked(first, 1);
-        network.become(Fault.slow(Duration.ofMillis(300), 1 << 30));
-        assertThat(second.ask("RPUSH " + key + " new")).isEqualTo(":1\r\n");
-        assertThat(first.ask("RPUSH " + key + " old")).isEqualTo(":1\r\n");
+        network.setFault(NetworkFault.slow(Duration.ofMillis(300), 1 << 30));
+        assertThat(second.call("RPUSH " + key + " new")).isEqualTo(":1\r\n");
+        assertThat(first.call("RPUSH " + key + " old")).isEqualTo(":1\r\n");
         apply(change);
         assertThat(reply(client)).contains("old");
-        assertThat(client.ask("LPOP " + key)).contains("new");
+        assertThat(client.call("LPOP " + key)).contains("new");
     }
 
     @ParameterizedTest
@@ -179,8 +179,8 @@ class MovedBlockingTest extends OnTwoServers {
         FaultProxy network = closedLater(FaultProxy.start(firstPort));
         route(network.port());
         TestClient client = client();
-        assertThat(client.ask("GET k")).isEqualTo(NULL);
-        network.become(Fault.slow(Duration.ofMillis(100), 1 << 30));
+        assertThat(client.call("GET k")).isEqualTo(NULL);
+        network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
         int connections = network.accepted();
         send(client, "BLPOP " + keyOf("b") + " 0");
         eventually(() -> assertThat(network.accepted()).isGreaterThan(connections));
@@ -197,7 +197,7 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         send(client, "BLPOP k 0");
         awaitBlocked(first, 1);
-        network.become(Fault.SWALLOWING);
+        network.setFault(NetworkFault.SWALLOWING);
         apply(Change.NEW_ADDRESS);
         assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
     }
@@ -208,13 +208,13 @@ class MovedBlockingTest extends OnTwoServers {
         route(network.port());
         send(client(), "BLPOP k 0");
         awaitBlocked(first, 1);
-        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
         closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
-        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+        eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
         int connections = network.accepted();
         apply(Change.NEW_ADDRESS);
         eventually(() -> assertThat(network.accepted()).as("a second try").isGreaterThan(connections + 1));
-        assertThat(first.ask("SCRIPT KILL")).isEqualTo(OK);
+        assertThat(first.call("SCRIPT KILL")).isEqualTo(OK);
         awaitBlocked(second, 1);
     }
 }

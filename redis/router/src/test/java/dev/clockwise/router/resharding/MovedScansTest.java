@@ -44,8 +44,8 @@ class MovedScansTest extends OnTwoServers {
         String line = ELEMENTS.stream()
                 .map(each -> element.replace("E", each))
                 .collect(Collectors.joining(" ", write + " " + key + " ", ""));
-        first.ask(line);
-        second.ask(line);
+        first.call(line);
+        second.call(line);
         while (seen.size() < ELEMENTS.size() / 2) {
             take(value(client, next()));
         }
@@ -104,9 +104,9 @@ class MovedScansTest extends OnTwoServers {
     void aScanInATransactionMissesNothing() throws Exception {
         scanHalf("HSET", "E 1");
         for (boolean changes : List.of(true, false)) {
-            client.ask("MULTI");
-            client.ask("HMGET " + key + " e1 e2");
-            assertThat(client.ask(next())).isEqualTo(QUEUED);
+            client.call("MULTI");
+            client.call("HMGET " + key + " e1 e2");
+            assertThat(client.call(next())).isEqualTo(QUEUED);
             if (changes) {
                 apply(Change.NODE_JOINS);
                 seen.clear(); // It begins again, and only once.
@@ -120,7 +120,7 @@ class MovedScansTest extends OnTwoServers {
     }
 
     @Test
-    void itGoesOnThroughAnotherRouterAndUnderAnotherId(@TempDir Path folder) throws Exception {
+    void scanContinuesThroughAnotherRouterAndAfterANodeRename(@TempDir Path folder) throws Exception {
         scanHalf("HSET", "E 1");
         client = closedLater(closedLater(TestFleet.ofNodes(folder, List.of(TestFleet.node('x', firstPort))))
                 .talk());
@@ -130,15 +130,15 @@ class MovedScansTest extends OnTwoServers {
 
     @Test
     void errorsAreThoseOfTheServer() throws Exception {
-        client.ask("SET text 1");
-        client.ask("HSET small a 1");
+        client.call("SET text 1");
+        client.call("HSET small a 1");
         for (String line : List.of("HSCAN small x", "HSCAN text 0", "HSCAN small 0 COUNT", "HSCAN none 7")) {
-            assertThat(client.ask(line)).isEqualTo(first.ask(line));
+            assertThat(client.call(line)).isEqualTo(first.call(line));
         }
-        client.ask("WATCH small");
-        first.ask("HSET small b 2");
-        client.ask("MULTI");
-        client.ask("HSCAN small 0");
-        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
+        client.call("WATCH small");
+        first.call("HSET small b 2");
+        client.call("MULTI");
+        client.call("HSCAN small 0");
+        assertThat(client.call("EXEC")).isEqualTo("*-1\r\n");
     }
 }

@@ -31,21 +31,21 @@ class MovedTransactionsTest extends OnTwoServers {
     }
 
     private void begin(String... keys) throws IOException {
-        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.call("MULTI")).isEqualTo(OK);
         queue(keys);
     }
 
     private void queue(String... keys) throws IOException {
         for (String key : keys) {
-            assertThat(client.ask("INCR " + key)).isEqualTo(QUEUED);
+            assertThat(client.call("INCR " + key)).isEqualTo(QUEUED);
         }
     }
 
     /** EXEC answers so and writes nothing. A second try succeeds. */
     private void assertRefused(String reply) throws IOException {
-        assertThat(client.ask("EXEC")).startsWith(reply);
-        assertThat(first.ask("DBSIZE")).isEqualTo(":0\r\n");
-        assertThat(second.ask("DBSIZE")).isEqualTo(":0\r\n");
+        assertThat(client.call("EXEC")).startsWith(reply);
+        assertThat(first.call("DBSIZE")).isEqualTo(":0\r\n");
+        assertThat(second.call("DBSIZE")).isEqualTo(":0\r\n");
         for (String key : List.of(moves, stays)) {
             begin(key);
             assertExecuted(key);
@@ -53,8 +53,8 @@ class MovedTransactionsTest extends OnTwoServers {
     }
 
     private void assertExecuted(String key) throws IOException {
-        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
-        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n1\r\n");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(client.call("GET " + key)).isEqualTo("$1\r\n1\r\n");
     }
 
     @Test
@@ -67,29 +67,29 @@ class MovedTransactionsTest extends OnTwoServers {
 
     @ParameterizedTest
     @EnumSource
-    void itIsExecutedAtTheNewOwner(Change change) throws Exception {
+    void transactionIsExecutedOnTheNewOwner(Change change) throws Exception {
         begin(moves);
         apply(change);
         queue(moves);
-        assertThat(client.ask("PING")).isEqualTo(QUEUED);
-        assertThat(client.ask("EXEC")).isEqualTo("*3\r\n:1\r\n:2\r\n+PONG\r\n");
-        assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
+        assertThat(client.call("PING")).isEqualTo(QUEUED);
+        assertThat(client.call("EXEC")).isEqualTo("*3\r\n:1\r\n:2\r\n+PONG\r\n");
+        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
     @EnumSource
-    void execIsNilAfterAWatch(Change change) throws Exception {
-        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
+    void execReturnsNilIfAWatchedKeyMoved(Change change) throws Exception {
+        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
         apply(change);
-        assertThat(client.ask("WATCH " + moves + "more")).isEqualTo(OK);
+        assertThat(client.call("WATCH " + moves + "more")).isEqualTo(OK);
         begin(moves);
         assertRefused(NO_ARRAY);
     }
 
     @Test
-    void aKeyThatIsOnlyWatchedCountsToo() throws Exception {
-        assertThat(client.ask("HELLO 3")).startsWith("%");
-        assertThat(client.ask("WATCH " + stays + " " + moves)).isEqualTo(OK);
+    void movingAKeyThatIsOnlyWatchedAbortsExec() throws Exception {
+        assertThat(client.call("HELLO 3")).startsWith("%");
+        assertThat(client.call("WATCH " + stays + " " + moves)).isEqualTo(OK);
         begin(stays);
         apply(Change.NODE_JOINS);
         assertRefused("_\r\n");
@@ -97,15 +97,15 @@ class MovedTransactionsTest extends OnTwoServers {
 
     @Test
     void skippedVersionsMayHideAMoveThereAndBack() throws Exception {
-        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
+        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
         begin(moves);
         fleet.serve(fleet.revision().withVersion(fleet.revision().version() + 6));
         assertRefused(NO_ARRAY);
     }
 
     @Test
-    void aMoveThereAndBackCounts() throws Exception {
-        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
+    void movingAWatchedKeyAwayAndBackAbortsExec() throws Exception {
+        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
         begin(moves);
         Topology before = fleet.topology();
         apply(Change.NODE_JOINS);
@@ -114,18 +114,18 @@ class MovedTransactionsTest extends OnTwoServers {
     }
 
     @Test
-    void execTellsWhatTheNodeRefused() throws Exception {
-        first.ask("ACL SETUSER default -incr");
+    void execReportsTheNodesQueueingError() throws Exception {
+        first.call("ACL SETUSER default -incr");
         begin(stays);
-        assertThat(client.ask("EXEC")).startsWith("-EXECABORT").contains("NOPERM");
-        first.ask("ACL SETUSER default +incr -multi");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT").contains("NOPERM");
+        first.call("ACL SETUSER default +incr -multi");
         begin(stays);
-        assertThat(client.ask("EXEC")).startsWith("-OUTCOMEUNKNOWN").contains("refused MULTI");
+        assertThat(client.call("EXEC")).startsWith("-OUTCOMEUNKNOWN").contains("rejected MULTI");
     }
 
     @Test
     void aTransactionWhoseKeysStayIsExecuted() throws Exception {
-        assertThat(client.ask("WATCH " + stays)).isEqualTo(OK);
+        assertThat(client.call("WATCH " + stays)).isEqualTo(OK);
         begin(stays);
         apply(Change.NODE_JOINS);
         assertExecuted(stays);
@@ -133,11 +133,11 @@ class MovedTransactionsTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"UNWATCH", "MULTI,DISCARD", "RESET"})
-    void theMoveIsForgottenWithTheWatch(String commands) throws Exception {
-        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
+    void endingTheWatchClearsTheMovedState(String commands) throws Exception {
+        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
         apply(Change.NODE_JOINS);
         for (String command : commands.split(",", -1)) {
-            assertThat(client.ask(command)).startsWith("+");
+            assertThat(client.call(command)).startsWith("+");
         }
         begin(moves);
         assertExecuted(moves);

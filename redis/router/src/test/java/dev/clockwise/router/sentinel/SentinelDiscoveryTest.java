@@ -36,7 +36,7 @@ class SentinelDiscoveryTest {
 
     private RedisServer server(String name) throws Exception {
         RedisServer server = resources.add(RedisServer.start());
-        resources.add(server.connect()).ask("SET name " + name);
+        resources.add(server.connect()).call("SET name " + name);
         return server;
     }
 
@@ -58,7 +58,7 @@ class SentinelDiscoveryTest {
         startSentinel(0, server("wrong"), epochOfMinority);
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
-        assertThat(startRouter().ask("GET name")).contains("right");
+        assertThat(startRouter().call("GET name")).contains("right");
         Warnings.await("disagree", ":" + ports.get(0));
     }
 
@@ -68,10 +68,10 @@ class SentinelDiscoveryTest {
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
         TestClient client = startRouter();
-        assertThat(client.ask("GET name")).contains("right");
+        assertThat(client.call("GET name")).contains("right");
         startSentinel(0, server("wrong"), 7);
         Warnings.await("disagree", ":" + ports.get(0));
-        assertThat(client.ask("GET name")).contains("right");
+        assertThat(client.call("GET name")).contains("right");
     }
 
     @Test
@@ -80,21 +80,21 @@ class SentinelDiscoveryTest {
         startSentinel(0, server("wrong"), 0);
         startSentinel(1, primary, 0);
         TestClient client = startRouter();
-        assertThat(client.ask("GET name")).startsWith("-NODEDOWN").contains("disagree");
+        assertThat(client.call("GET name")).startsWith("-NODEDOWN").contains("disagree");
         startSentinel(2, primary, 0);
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> client.ask("GET name").contains("right"));
+                .until(() -> client.call("GET name").contains("right"));
     }
 
     @Test
     void routerThatReachedOnlyTheMinoritySwitchesToTheMajority() throws Exception {
         startSentinel(0, server("wrong"), 0);
         TestClient client = startRouter();
-        assertThat(client.ask("GET name")).contains("wrong");
+        assertThat(client.call("GET name")).contains("wrong");
         RedisServer primary = server("right");
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> client.ask("GET name").contains("right"));
+                .until(() -> client.call("GET name").contains("right"));
     }
 }

@@ -88,7 +88,7 @@ class SentinelFailoverTest {
                 TestClient client = fleet.talk()) {
             RedisServer old = group.primary();
             Writer writer = new Writer(fleet);
-            String sha = client.ask("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
+            String sha = client.call("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
             blocked.send("BLPOP", "jobs", "0");
             writer.awaitMore();
 
@@ -108,7 +108,7 @@ class SentinelFailoverTest {
                     .isEqualTo("*1\r\n:1\r\n");
             assertThat(ask(successor, "GET n")).isEqualTo("$1\r\n1\r\n");
             assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("another primary");
-            until(() -> client.ask("EVALSHA " + sha + " 0").equals(":7\r\n"));
+            until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
         }
     }
 
@@ -173,7 +173,7 @@ class SentinelFailoverTest {
     }
 
     @Test
-    void aWrongLoginOrNameIsNamed() throws Exception {
+    void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS)) {
             String good = String.valueOf(group.node("a").address());
             assertThat(error(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
@@ -186,7 +186,7 @@ class SentinelFailoverTest {
     private String error(String address) throws IOException {
         try (TestFleet fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress(address)));
                 TestClient client = fleet.talk()) {
-            return client.ask("GET k");
+            return client.call("GET k");
         }
     }
 }

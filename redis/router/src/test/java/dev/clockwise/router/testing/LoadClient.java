@@ -94,7 +94,7 @@ public final class LoadClient implements Runnable {
             add(steps);
         }
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        steps.forEach(step -> all.writeBytes(TestClient.request(TestClient.words(step.line))));
+        steps.forEach(step -> all.writeBytes(TestClient.request(TestClient.splitArguments(step.line))));
         long start = System.nanoTime();
         talk.send(all.toByteArray());
         for (Step step : steps) {
@@ -340,9 +340,9 @@ public final class LoadClient implements Runnable {
 
     /** The reply to a command once it is no error: a node that others stood in for may be on its way back. */
     private String served(String line) throws IOException {
-        String reply = talk.ask(line);
+        String reply = talk.call(line);
         return isError(reply)
-                ? await(line).atMost(Load.BOUND).until(() -> talk.ask(line), later -> !isError(later))
+                ? await(line).atMost(Load.BOUND).until(() -> talk.call(line), later -> !isError(later))
                 : reply;
     }
 

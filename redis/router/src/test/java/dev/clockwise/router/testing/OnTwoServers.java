@@ -124,11 +124,11 @@ public abstract class OnTwoServers {
     }
 
     protected static void send(TestClient talk, String line) throws IOException {
-        talk.send(TestClient.request(TestClient.words(line)));
+        talk.send(TestClient.request(TestClient.splitArguments(line)));
     }
 
     protected static Value value(TestClient talk, String line) throws IOException {
-        return ValueParser.parse(Unpooled.wrappedBuffer(talk.ask(TestClient.words(line))));
+        return ValueParser.parse(Unpooled.wrappedBuffer(talk.call(TestClient.splitArguments(line))));
     }
 
     protected static String reply(TestClient talk) throws IOException {
@@ -137,7 +137,7 @@ public abstract class OnTwoServers {
 
     /** A number from the INFO of a server; 0 if it is not there. */
     public static long count(TestClient server, String field) throws IOException {
-        Matcher number = Pattern.compile("\n" + field + ":(?:calls=)?(\\d+)").matcher(server.ask("INFO all"));
+        Matcher number = Pattern.compile("\n" + field + ":(?:calls=)?(\\d+)").matcher(server.call("INFO all"));
         return number.find() ? Long.parseLong(number.group(1)) : 0;
     }
 
@@ -159,7 +159,7 @@ public abstract class OnTwoServers {
         server.send(
                 "SET",
                 Fence.KEY,
-                Fence.text(version, server.ask("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1")));
+                Fence.encode(version, server.call("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1")));
         assertThat(reply(server)).isEqualTo(OK);
     }
 }

@@ -10,7 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
@@ -112,7 +112,7 @@ public final class ReplicatedFleet implements AutoCloseable {
     /** Asks a server itself. */
     public String at(String id, String line) throws IOException {
         try (TestClient direct = server(id).connect()) {
-            return direct.ask(line);
+            return direct.call(line);
         }
     }
 
@@ -140,9 +140,9 @@ public final class ReplicatedFleet implements AutoCloseable {
     /** Gives a server its first incarnation, which must begin with the digest of its run id. */
     private String claimIncarnation(String id) throws IOException {
         try (TestClient direct = server(id).connect()) {
-            String runId = direct.ask("INFO server").replaceFirst("(?s).*\\brun_id:(\\w+).*", "$1");
+            String runId = direct.call("INFO server").replaceFirst("(?s).*\\brun_id:(\\w+).*", "$1");
             String name = HexFormat.of().toHexDigits((int) Revision.digest(runId.getBytes(ISO_8859_1))) + "-00000001";
-            assertThat(ask(direct, "EVAL", NodeScript.source(), "0", "claim", name, ""))
+            assertThat(ask(direct, "EVAL", ReplicationScript.source(), "0", "claim", name, ""))
                     .contains(bulk(name));
             return name;
         }
@@ -158,7 +158,7 @@ public final class ReplicatedFleet implements AutoCloseable {
 
     /** Waits until all nodes are in sync, and every key has an in-sync copy. */
     public void awaitCalm() {
-        await(() -> requireNonNull(router.router().fleet().table().membership()).isCalm());
+        await(() -> requireNonNull(router.router().fleet().table().membership()).isHealthy());
     }
 
     /** Sends a command to each running server itself. */
@@ -215,7 +215,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         for (Map.Entry<String, RedisServer> server : servers.entrySet()) {
             try (TestClient direct = server.getValue().connect()) {
                 for (int i = 0; i < keys; i++) {
-                    assertThat(direct.ask("GET k" + i))
+                    assertThat(direct.call("GET k" + i))
                             .as("k%d at %s", i, server.getKey())
                             .isEqualTo(holders("k" + i).contains(server.getKey()) ? bulk(prefix + i) : "$-1\r\n");
                 }

@@ -111,7 +111,9 @@ public final class TaughtNode implements AutoCloseable {
             came.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));
             return "+FOO\r\n";
         }
-        return name.startsWith("get") ? "$-1\r\n" : name.equals("client") && request.is(1, "id") ? ":7\r\n" : "+OK\r\n";
+        return name.startsWith("get")
+                ? "$-1\r\n"
+                : name.equals("client") && request.argumentEquals(1, "id") ? ":7\r\n" : "+OK\r\n";
     }
 
     @Override

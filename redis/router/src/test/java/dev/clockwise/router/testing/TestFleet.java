@@ -11,8 +11,8 @@ import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -236,7 +236,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return router().clients().all().stream()
                 .mapToLong(client -> CompletableFuture.supplyAsync(
                                 client.session().requests()::count,
-                                client.session().loop().loop())
+                                client.session().loop().eventLoop())
                         .join())
                 .sum();
     }
@@ -247,9 +247,9 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         router().fleet()
                 .inEachLoop(loop -> {
                     CompletableFuture<Void> done = new CompletableFuture<>();
-                    loop.to(node)
-                            .send(new OwnCall(
-                                    OwnCall.encode("PING"),
+                    loop.connectionTo(node)
+                            .send(new InternalCall(
+                                    InternalCall.encode("PING"),
                                     pong -> done.complete(null),
                                     failure -> done.completeExceptionally(new IOException(failure.error()))));
                     return done;

@@ -1,15 +1,15 @@
 package dev.clockwise.router.testing;
 
 import dev.clockwise.router.client.ClientChannel;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.hot.NearCacheOptions;
-import dev.clockwise.router.node.Descriptors;
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.DescriptorBudget;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** A router with two event loops behind a plain socket: no users, TLS or client timeouts. */
 final class TestListener implements AutoCloseable {
 
-    private final EventLoops loops = EventLoops.start("clockwise", 2, Descriptors.unlimited(), Memory.PROCESS);
+    private final EventLoops loops =
+            EventLoops.start("clockwise", 2, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
     private final RedisRouter router;
     private final Channel channel;
 
@@ -36,12 +37,12 @@ final class TestListener implements AutoCloseable {
         router = new RedisRouter(source, loops, options, standInLife, KeySamples.NONE, near);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
-                .map(loop -> router.commands(loop, Admission.OPEN))
+                .map(loop -> router.commands(loop, ClientPolicy.OPEN))
                 .toList();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         channel = new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(() -> loops.listener(loopback))
+                .channelFactory(() -> loops.newServerChannel(loopback))
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(128 << 10, 256 << 10))

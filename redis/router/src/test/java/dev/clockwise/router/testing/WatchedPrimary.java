@@ -81,7 +81,7 @@ public final class WatchedPrimary implements AutoCloseable {
 
     public static String ask(RedisServer server, String line) throws IOException {
         try (TestClient talk = server.connect()) {
-            return talk.ask(line);
+            return talk.call(line);
         }
     }
 
@@ -89,7 +89,7 @@ public final class WatchedPrimary implements AutoCloseable {
         try (TestClient talk = new TestClient(ports.get(number))) {
             talk.send("AUTH", PASSWORD);
             talk.read();
-            return talk.ask(line);
+            return talk.call(line);
         }
     }
 

@@ -2,17 +2,17 @@ package dev.clockwise.server.admin;
 
 import java.io.Serial;
 
-/** What is asked for is nothing that can be answered; the message says why, for who asks. */
+/** Signals invalid query parameters. The message is returned to the client with status 400. */
 final class BadQueryException extends IllegalArgumentException {
 
     @Serial
     private static final long serialVersionUID = 1;
 
-    BadQueryException(String line) {
-        super(line);
+    BadQueryException(String message) {
+        super(message);
     }
 
-    BadQueryException(String line, Throwable cause) {
-        super(line, cause);
+    BadQueryException(String message, Throwable cause) {
+        super(message, cause);
     }
 }

@@ -9,72 +9,72 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * What is known of a cluster when its metrics are asked for.
+ * A snapshot of one fleet, taken for a metrics scrape.
  *
- * @param answers what each event loop said
- * @param states how each node stands
- * @param counts what became of calls to each node
- * @param hotKeys its busiest keys
+ * @param loopSamples the sample from each event loop
+ * @param states the state of each node
+ * @param counts the request counters of each node
+ * @param hotKeys the hot key statistics
  */
 record ClusterScrape(
         ServedCluster cluster,
         RoutingTable table,
         Health health,
-        List<LoopAnswer> answers,
-        List<NodeFacts> states,
+        List<EventLoopSample> loopSamples,
+        List<NodeSnapshot> states,
         List<NodeCounts> counts,
         HotKeyScrape hotKeys) {
 
-    /** Asks all event loops of all clusters at once. */
+    /** Takes snapshots of all fleets, querying their event loops concurrently. */
     static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {
-        List<List<LoopAnswer>> answers =
-                LoopAnswer.of(clusters.stream().map(ServedCluster::fleet).toList());
-        List<ClusterScrape> all = new ArrayList<>();
+        List<List<EventLoopSample>> loopSamples = EventLoopSample.collect(
+                clusters.stream().map(ServedCluster::fleet).toList());
+        List<ClusterScrape> scrapes = new ArrayList<>();
         for (int i = 0; i < clusters.size(); i++) {
             ServedCluster cluster = clusters.get(i);
             Fleet fleet = cluster.fleet();
             RoutingTable table = fleet.table();
-            all.add(new ClusterScrape(
+            scrapes.add(new ClusterScrape(
                     cluster,
                     table,
                     cluster.monitor().health(),
-                    answers.get(i),
-                    NodeFacts.of(cluster, table, answers.get(i)),
+                    loopSamples.get(i),
+                    NodeSnapshot.of(cluster, table, loopSamples.get(i)),
                     NodeCounts.of(fleet),
                     HotKeyScrape.of(cluster)));
         }
-        return all;
+        return scrapes;
     }
 
     ReplicationMeter meter() {
         return cluster.router().replication();
     }
 
-    /** Gives the id and the facts of each node that holds replicas. */
-    void eachReplica(BiConsumer<String, ReplicaFacts> action) {
-        for (NodeFacts state : states) {
-            ReplicaFacts replica = state.replica();
+    /** Passes the id and replication state of each replicated node to {@code action}. */
+    void forEachReplica(BiConsumer<String, ReplicaSnapshot> action) {
+        for (NodeSnapshot state : states) {
+            ReplicaSnapshot replica = state.replica();
             if (replica != null) {
                 action.accept(state.node().id(), replica);
             }
         }
     }
 
-    /** These values, with the label that names the cluster. */
-    Family.Values named(Family.Values values) {
-        return (value, labels) -> values.put(value, withName(labels));
+    /** Returns a sink that adds the {@code cluster} label to each value. */
+    MetricFamilies.ValueSink withClusterLabel(MetricFamilies.ValueSink values) {
+        return (value, labels) -> values.put(value, prependClusterLabel(labels));
     }
 
-    /** The same of histograms. */
-    Family.Histograms named(Family.Histograms histograms) {
-        return (bounds, counts, sum, labels) -> histograms.put(bounds, counts, sum, withName(labels));
+    /** Returns a sink that adds the {@code cluster} label to each histogram. */
+    MetricFamilies.HistogramSink withClusterLabel(MetricFamilies.HistogramSink histograms) {
+        return (bounds, counts, sum, labels) -> histograms.put(bounds, counts, sum, prependClusterLabel(labels));
     }
 
-    private String[] withName(String[] labels) {
-        String[] all = new String[labels.length + 2];
-        all[0] = "cluster";
-        all[1] = cluster.name();
-        System.arraycopy(labels, 0, all, 2, labels.length);
-        return all;
+    private String[] prependClusterLabel(String[] labels) {
+        String[] allLabels = new String[labels.length + 2];
+        allLabels[0] = "cluster";
+        allLabels[1] = cluster.name();
+        System.arraycopy(labels, 0, allLabels, 2, labels.length);
+        return allLabels;
     }
 }

@@ -1,10 +1,10 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Node;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.inspect.MoveReporter;
-import dev.clockwise.inspect.Routers;
-import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.inspect.client.ProbeConnections;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeClient;
@@ -23,125 +23,130 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the page must ask the nodes and the store for. It asks only while a page or
- * {@code /status} is in use, on threads of its own. Thread-safe.
+ * Polls the nodes and the topology store for data sizes, connected routers and version history. Uses its own threads,
+ * and polls only while the web UI or {@code /status} is in use. Thread-safe.
  */
 final class FleetProbe implements AutoCloseable {
 
-    private static final int HISTORY = 12;
-    private static final long CLIENTS_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
-    private static final long SIZES_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_HISTORY_VERSIONS = 12;
+    private static final long CLIENT_LIST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+    private static final long SIZE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** What a server holds. {@code limit} is its {@code maxmemory}, or 0. */
+    /** A server's key count and memory use. {@code limit} is its {@code maxmemory}, or 0 if unlimited. */
     record Size(long keys, long bytes, long limit) {}
 
     /**
-     * What one node reports of the whole fleet.
+     * The Clockwise processes found in one node's {@code CLIENT LIST}.
      *
-     * @param listed whether it has listed its clients
-     * @param routers those that are connected to it
-     * @param move the report of a mover that is at work
+     * @param listed whether the client list could be read
+     * @param routers the routers connected to the node
+     * @param move the progress of a running mover, if any
      */
-    record Seen(boolean listed, List<Routers.Seen> routers, Optional<MoveReport> move) {
-        static final Seen NOTHING = new Seen(false, List.of(), Optional.empty());
+    record Peers(boolean listed, List<ConnectedRouters.RouterEntry> routers, Optional<MoveReport> move) {
+        static final Peers NONE = new Peers(false, List.of(), Optional.empty());
     }
 
     private final ServedCluster cluster;
     private final Map<String, Size> sizes = new ConcurrentHashMap<>();
-    private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    private volatile Seen seen = Seen.NOTHING;
+    private final Set<String> pendingSizeNodes = ConcurrentHashMap.newKeySet();
+    private volatile Peers peers = Peers.NONE;
     private volatile List<HistoryEntry> history = List.of();
-    private @Nullable Probes probes;
-    private CompletableFuture<?> sizing = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
-    private long historyOf = -1;
-    private long listedAt;
-    private long sizedAt;
+    private @Nullable ProbeConnections probes;
+    private CompletableFuture<?> sizeRequests = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> clientListRequest = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> historyRequest = CompletableFuture.completedFuture(null);
+    private long historyVersion = -1;
+    private long lastClientListNanos;
+    private long lastSizeNanos;
     private boolean closed;
 
     FleetProbe(ServedCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** A page is open. Asks for what is due. */
-    synchronized void refresh(RoutingTable table, List<NodeFacts> nodes) {
+    /** Starts fetching any data that is out of date. */
+    synchronized void refresh(RoutingTable table, List<NodeSnapshot> nodes) {
         if (closed) {
             return;
         }
         long now = System.nanoTime();
         boolean first = probes == null;
-        Probes open = probes == null ? new Probes(cluster.fleet().options().nodes()) : probes;
-        probes = open;
-        List<Node> up =
-                nodes.stream().filter(NodeFacts::isUp).map(NodeFacts::node).toList();
-        if (first || now - sizedAt > SIZES_NANOS) {
-            sizedAt = now;
-            open.keepOnly(up);
+        ProbeConnections connections =
+                probes == null ? new ProbeConnections(cluster.fleet().options().nodes()) : probes;
+        probes = connections;
+        List<Node> up = nodes.stream()
+                .filter(NodeSnapshot::isUp)
+                .map(NodeSnapshot::node)
+                .toList();
+        if (first || now - lastSizeNanos > SIZE_INTERVAL_NANOS) {
+            lastSizeNanos = now;
+            connections.keepOnly(up);
             sizes.keySet().retainAll(up.stream().map(Node::id).collect(Collectors.toSet()));
-            sizing = CompletableFuture.allOf(
-                    up.stream().map(node -> askSize(open, table, node)).toArray(CompletableFuture<?>[]::new));
+            sizeRequests = CompletableFuture.allOf(
+                    up.stream().map(node -> fetchSize(connections, table, node)).toArray(CompletableFuture<?>[]::new));
         }
-        if (listing.isDone() && (first || now - listedAt > CLIENTS_NANOS)) {
-            listedAt = now;
+        if (clientListRequest.isDone() && (first || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
+            lastClientListNanos = now;
             Stream.concat(MoveReporter.nodesOf(table.topology()).stream().filter(up::contains), up.stream())
                     .findFirst()
-                    .ifPresent(node -> listing = askClients(open, table, node));
+                    .ifPresent(node -> clientListRequest = fetchClients(connections, table, node));
         }
-        if (reading.isDone() && (historyOf != table.version() || reading.isCompletedExceptionally())) {
-            historyOf = table.version();
-            reading = CompletableFuture.runAsync(
-                    () -> history =
-                            cluster.source().history(Math.max(0, table.version() - HISTORY + 1), table.version()),
-                    FleetProbe::inThread);
+        if (historyRequest.isDone()
+                && (historyVersion != table.version() || historyRequest.isCompletedExceptionally())) {
+            historyVersion = table.version();
+            historyRequest = CompletableFuture.runAsync(
+                    () -> history = cluster.source()
+                            .history(Math.max(0, table.version() - MAX_HISTORY_VERSIONS + 1), table.version()),
+                    FleetProbe::runOnNewThread);
         }
     }
 
-    /** Completes when the nodes have answered the last {@link #refresh}, or have failed to. */
+    /** Returns a future that completes when the node requests of the last {@link #refresh} have finished or failed. */
     synchronized CompletableFuture<?> refreshed() {
-        return CompletableFuture.allOf(sizing, listing);
+        return CompletableFuture.allOf(sizeRequests, clientListRequest);
     }
 
-    private static void inThread(Runnable task) {
+    private static void runOnNewThread(Runnable task) {
         Thread thread = new Thread(task, "clockwise-history");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private CompletableFuture<?> askSize(Probes open, RoutingTable table, Node node) {
-        if (!asked.add(node.id())) {
+    private CompletableFuture<?> fetchSize(ProbeConnections connections, RoutingTable table, Node node) {
+        if (!pendingSizeNodes.add(node.id())) {
             return CompletableFuture.completedFuture(null);
         }
-        NodeClient client = open.to(node);
+        NodeClient client = connections.clientFor(node);
         CompletableFuture<Long> reserved = table.isCluster()
                 ? CompletableFuture.completedFuture(0L)
-                : client.ask("EXISTS", ReservedKeys.ALL)
+                : client.execute("EXISTS", ReservedKeys.ALL)
                         .thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
         return client.info("keyspace")
-                .thenCombine(reserved, (info, own) -> Math.max(0, info.number("db0") - own))
+                .thenCombine(reserved, (info, reservedKeys) -> Math.max(0, info.number("db0") - reservedKeys))
                 .thenCombine(
                         client.info("memory"),
                         (keys, info) -> new Size(keys, info.number("used_memory"), info.number("maxmemory")))
                 .whenComplete((size, problem) -> {
                     sizes.compute(node.id(), (id, old) -> size);
-                    asked.remove(node.id());
+                    pendingSizeNodes.remove(node.id());
                 });
     }
 
-    private CompletableFuture<?> askClients(Probes open, RoutingTable table, Node node) {
-        return open.to(node)
+    private CompletableFuture<?> fetchClients(ProbeConnections connections, RoutingTable table, Node node) {
+        return connections
+                .clientFor(node)
                 .clients()
                 .exceptionally(problem -> List.of())
-                .thenAccept(clients -> seen = new Seen(
+                .thenAccept(clients -> peers = new Peers(
                         !clients.isEmpty(),
-                        List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values()),
-                        MoveReport.in(clients)));
+                        List.copyOf(new TreeMap<>(ConnectedRouters.parse(clients, node, table.revision())).values()),
+                        MoveReport.findIn(clients)));
     }
 
-    /** Lets go of its thread and connections if no page has asked lately. */
+    /** Releases the thread and connections if there has been no recent refresh. */
     synchronized void closeIfIdle() {
-        if (System.nanoTime() - sizedAt > IDLE_NANOS) {
+        if (System.nanoTime() - lastSizeNanos > IDLE_TIMEOUT_NANOS) {
             release();
         }
     }
@@ -150,10 +155,10 @@ final class FleetProbe implements AutoCloseable {
         if (probes != null) {
             probes.close();
             probes = null;
-            listing = CompletableFuture.completedFuture(null);
-            asked.clear();
+            clientListRequest = CompletableFuture.completedFuture(null);
+            pendingSizeNodes.clear();
             sizes.clear();
-            seen = Seen.NOTHING;
+            peers = Peers.NONE;
         }
     }
 
@@ -162,11 +167,11 @@ final class FleetProbe implements AutoCloseable {
         return sizes.get(node.id());
     }
 
-    Seen seen() {
-        return seen;
+    Peers peers() {
+        return peers;
     }
 
-    /** The last versions, the oldest first. */
+    /** Returns the most recent topology versions, oldest first. */
     List<HistoryEntry> history() {
         return history;
     }

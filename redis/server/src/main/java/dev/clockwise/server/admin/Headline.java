@@ -3,10 +3,10 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.FixedTopologySource;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that an operator should know about a cluster, in words.
+ * A human-readable status message about a fleet, shown by the web UI and {@code clockwise status}.
  *
- * @param kind a word for programs
- * @param since when it began; null if that is unknown
- * @param command what helps; empty if no command does
+ * @param kind a machine-readable category
+ * @param since when the condition started, or null if unknown
+ * @param command a suggested command, or an empty string
  */
 record Headline(
         Level level,
@@ -32,79 +32,79 @@ record Headline(
         @Nullable Instant since,
         String command) {
 
-    private static final int LONGEST_ID = 28;
+    private static final int MAX_ID_LENGTH = 28;
 
     enum Level {
-        /** Commands fail. */
+        /** Commands are failing. */
         FAILING,
-        /** All is served, but something needs attention. */
+        /** All keys are served, but something needs attention. */
         WARNING,
-        /** A planned change, or a repair, is under way. */
+        /** A move or resync is in progress. */
         WORKING,
         WELL
     }
 
-    /** All that holds, the most urgent first. There is at least one. */
-    static List<Headline> of(FleetFacts fleet) {
-        List<Headline> all = Stream.concat(
+    /** Returns all headlines that apply, most urgent first. Never empty. */
+    static List<Headline> of(FleetSnapshot fleet) {
+        List<Headline> headlines = Stream.concat(
                         HealthHeadlines.of(fleet).stream(),
-                        Stream.of(move(fleet), suspect(fleet), errors(fleet), hot(fleet))
+                        Stream.of(move(fleet), suspect(fleet), errors(fleet), hotKey(fleet))
                                 .flatMap(Optional::stream))
                 .sorted(Comparator.comparing(Headline::level))
                 .toList();
-        return all.isEmpty() ? List.of(well(fleet)) : all;
+        return headlines.isEmpty() ? List.of(healthy(fleet)) : headlines;
     }
 
-    /** A verb with the option that names the cluster's topology. */
-    static String command(ServedCluster cluster, String verb) {
+    /** Returns a command line that runs the subcommand on this fleet's topology. */
+    static String command(ServedCluster cluster, String subcommand) {
         String name = cluster.source() instanceof FixedTopologySource
                 ? "TOPOLOGY"
                 : cluster.source().name();
         boolean isFile = !(cluster.source() instanceof FixedTopologySource) && !name.contains("://");
-        return "clockwise " + verb + " -t "
-                + Wording.shell(isFile ? Path.of(name).toAbsolutePath().toString() : name);
+        return "clockwise " + subcommand + " -t "
+                + Formatting.shellQuote(isFile ? Path.of(name).toAbsolutePath().toString() : name);
     }
 
-    /** Returns matching nodes for which the health model has no headline. */
-    private static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
+    /** Returns the matching active nodes, excluding those already covered by a health problem. */
+    private static List<NodeRow> rowsWithoutFault(FleetSnapshot fleet, Predicate<NodeRow> filter) {
         return fleet.rows().stream()
                 .filter(row -> row.node().isActive())
-                .filter(which)
+                .filter(filter)
                 .filter(row -> fleet.faultOf(row).isEmpty())
                 .toList();
     }
 
-    private static String id(Node node) {
-        return Wording.cut(Wording.plain(node.id()), LONGEST_ID);
+    private static String shortId(Node node) {
+        return Formatting.truncate(Formatting.escape(node.id()), MAX_ID_LENGTH);
     }
 
-    static String who(List<Row> rows, String singular, String plural) {
-        return who(rows.get(0).node(), rows.size(), singular, plural);
+    static String describeNodes(List<NodeRow> rows, String singular, String plural) {
+        return describeNodes(rows.get(0).node(), rows.size(), singular, plural);
     }
 
-    /** Returns a sentence about one node by its id, or about several by their count. */
-    static String who(Node first, int count, String singular, String plural) {
-        return count == 1 ? id(first) + " " + singular : Wording.count(count) + " nodes " + plural;
+    /** Builds a sentence whose subject is the node's id or, for several nodes, their count. */
+    static String describeNodes(Node first, int count, String singular, String plural) {
+        return count == 1 ? shortId(first) + " " + singular : Formatting.count(count) + " nodes " + plural;
     }
 
-    private static String cause(Row row) {
-        String why = Wording.cut(row.facts().status().why(), 110);
-        return "Cause: " + why + ". ";
+    private static String cause(NodeRow row) {
+        String reason = Formatting.truncate(row.snapshot().status().why(), 110);
+        return "Cause: " + reason + ". ";
     }
 
-    private static Optional<Headline> move(FleetFacts fleet) {
+    private static Optional<Headline> move(FleetSnapshot fleet) {
         if (!fleet.isMoving()) {
             return Optional.empty();
         }
-        Flows flows = fleet.flows();
-        String step = fleet.report().map(MoveReport::step).orElse("");
+        KeyFlows flows = fleet.flows();
+        String step = fleet.moveReport().map(MoveReport::step).orElse("");
         String title = flows != null && flows.moved() > 0
-                ? Wording.percent(flows.moved()) + " of keys are moving."
-                : step.equals("remove") ? "A move is cleaning up." : "A move is under way.";
+                ? Formatting.percent(flows.moved()) + " of keys are moving."
+                : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
         String text = fleet.table().isCluster()
                 ? "The cluster serves each slot while it moves."
                 : fleet.table().isMoving()
-                        ? "The old owners serve until the switch."
+                        ? "The old owners serve until cutover."
                         : step.equals("remove")
                                 ? "All keys are served by their owners. Leftover copies are being deleted."
                                 : "All keys are served.";
@@ -113,68 +113,72 @@ record Headline(
                 "move",
                 title,
                 fleet.lacksMover()
-                        ? text + " No mover reports its progress. If it has died, run it again or cancel."
+                        ? text + " No mover is reporting progress. If it has died, rerun or cancel the move."
                         : text,
                 null,
                 fleet.lacksMover() ? command(fleet.cluster(), "move") + " --cancel" : ""));
     }
 
-    private static Optional<Headline> suspect(FleetFacts fleet) {
-        List<Row> suspects = rows(fleet, row -> row.facts().status().state() != NodeState.UP);
+    private static Optional<Headline> suspect(FleetSnapshot fleet) {
+        List<NodeRow> suspects =
+                rowsWithoutFault(fleet, row -> row.snapshot().status().state() != NodeState.UP);
         return suspects.stream()
                 .findFirst()
                 .map(first -> new Headline(
                         Level.WARNING,
                         "suspect",
-                        who(suspects, "has failed a check.", "have failed a check."),
+                        describeNodes(suspects, "failed a health check.", "failed a health check."),
                         cause(first)
                                 + (first.isDown()
-                                        ? "It accepts connections again."
-                                        : "It counts as down after "
+                                        ? "It is accepting connections again."
+                                        : "It is marked down after "
                                                 + fleet.cluster()
                                                         .fleet()
                                                         .options()
                                                         .checks()
-                                                        .bad() + " in a row."),
-                        first.figures().since(),
+                                                        .bad() + " consecutive failures."),
+                        first.traffic().since(),
                         ""));
     }
 
-    private static Optional<Headline> errors(FleetFacts fleet) {
-        List<Row> erring = rows(fleet, Row::isErring);
-        return erring.stream()
+    private static Optional<Headline> errors(FleetSnapshot fleet) {
+        List<NodeRow> failing = rowsWithoutFault(fleet, NodeRow::hasHighErrorRate);
+        return failing.stream()
                 .findFirst()
                 .map(first -> new Headline(
                         Level.WARNING,
                         "errors",
-                        who(erring, "has recent errors.", "have recent errors."),
-                        Wording.percent(Math.min(
+                        describeNodes(failing, "has recent errors.", "have recent errors."),
+                        Formatting.percent(Math.min(
                                         1,
-                                        first.figures().errorRate()
-                                                / first.figures().rate())) + " of the commands at " + id(first.node())
-                                + " failed in the last " + NodeHistory.WINDOW
-                                + " s. If that continues, see INFO errorstats there.",
+                                        first.traffic().errorRate()
+                                                / first.traffic().rate())) + " of the commands on "
+                                + shortId(first.node()) + " failed in the last " + NodeHistory.WINDOW_SECONDS
+                                + " s. If this continues, run INFO errorstats on that node.",
                         null,
                         ""));
     }
 
-    private static Optional<Headline> hot(FleetFacts fleet) {
+    private static Optional<Headline> hotKey(FleetSnapshot fleet) {
         return fleet.keys().stream()
                 .filter(key -> key.load().hotFor() != null && !key.cached())
                 .findFirst()
                 .map(key -> new Headline(
                         Level.WARNING,
                         "hot",
-                        "A hot key is " + Wording.percent(key.load().partOfNode()) + " of "
-                                + Wording.cut(Wording.plain(key.load().node()), LONGEST_ID) + "’s load.",
+                        "A hot key is " + Formatting.percent(key.load().shareOfNodeLoad()) + " of "
+                                + Formatting.truncate(
+                                        Formatting.escape(key.load().node()), MAX_ID_LENGTH) + "’s load.",
                         key.load().remedy() == KeyLoad.Remedy.NEAR_CACHE
-                                ? "No weight spreads one key. It is mostly read, so the near cache would answer it."
-                                : "No weight spreads one key. Let your application spread it over sub-keys.",
+                                ? "Weights cannot spread a single key. It is mostly read, so the near"
+                                        + " cache would help."
+                                : "Weights cannot spread a single key. Split it into several keys in your"
+                                        + " application.",
                         Instant.now().minus(Objects.requireNonNull(key.load().hotFor())),
                         ""));
     }
 
-    private static Headline well(FleetFacts fleet) {
+    private static Headline healthy(FleetSnapshot fleet) {
         int nodes = fleet.table().active().size();
         int replicas = fleet.table().revision().storedReplicas();
 
@@ -182,7 +186,7 @@ record Headline(
                 Level.WELL,
                 "well",
                 "All is well.",
-                (nodes == 1 ? "The one node answers" : "All " + Wording.count(nodes) + " nodes answer")
+                (nodes == 1 ? "The only node is up" : "All " + Formatting.count(nodes) + " nodes are up")
                         + (replicas > 1 ? ", and each key has " + replicas + " copies in sync." : "."),
                 null,
                 "");

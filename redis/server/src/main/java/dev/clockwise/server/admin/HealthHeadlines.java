@@ -3,11 +3,11 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.route.HealthCause;
-import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
 import dev.clockwise.server.admin.Headline.Level;
 import dev.clockwise.server.health.Health;
-import dev.clockwise.server.health.Problem;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.server.health.HealthProblem;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,20 +16,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts the problems of the health model into words: what is wrong, which keys fail, and the remedy. */
+/** Turns health problems into headlines that state what is wrong, which keys are affected, and the remedy. */
 final class HealthHeadlines {
 
     private static final int MAX_DETAIL_LENGTH = 160;
 
-    private final FleetFacts fleet;
+    private final FleetSnapshot fleet;
     private final Health health;
 
-    /** The problems of one cause, the worst first. */
-    private final List<Problem> problems;
+    /** Problems that share one cause, worst first. */
+    private final List<HealthProblem> problems;
 
-    private final Problem worst;
+    private final HealthProblem worst;
 
-    private HealthHeadlines(FleetFacts fleet, List<Problem> problems) {
+    private HealthHeadlines(FleetSnapshot fleet, List<HealthProblem> problems) {
         this.fleet = fleet;
         this.health = fleet.health();
         this.problems = problems;
@@ -37,15 +37,15 @@ final class HealthHeadlines {
     }
 
     /** Returns one headline for each cause. The first one states the share of all keys that fail. */
-    static List<Headline> of(FleetFacts fleet) {
+    static List<Headline> of(FleetSnapshot fleet) {
         Set<String> faulty = fleet.health().problems().stream()
-                .filter(Problem::isNodeFault)
+                .filter(HealthProblem::isNodeFault)
                 .map(problem -> problem.node().id())
                 .collect(Collectors.toSet());
         return fleet.health().problems().stream()
                 .filter(problem -> problem.cause() != HealthCause.REPLICA_OUT_OF_SYNC
                         || !faulty.contains(problem.node().id()))
-                .collect(Collectors.groupingBy(Problem::cause, LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(HealthProblem::cause, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(problems -> new HealthHeadlines(fleet, problems).describe())
@@ -58,30 +58,37 @@ final class HealthHeadlines {
             case NODE_FLUSHED ->
                 headline(
                         "flushed",
-                        who("has lost its data.", "have lost their data."),
-                        "It was flushed or restarted. " + repairOr("Routers refill it from its replicas."),
+                        describeNodes("has lost its data.", "have lost their data."),
+                        "It was flushed or restarted. "
+                                + remedyUnlessBlocked("The routers will resync it from its replicas."),
                         command("topology show"));
             case NODE_REFUSES ->
-                headline("refusing", who("refuses commands.", "refuse commands."), cause() + refusalRemedy(), "");
+                headline(
+                        "refusing",
+                        describeNodes("is rejecting commands.", "are rejecting commands."),
+                        cause() + refusalRemedy(),
+                        "");
             case NO_OWNER -> headline("empty", "No node owns any key.", "Give a node a weight above 0.", "");
             case NO_IN_SYNC_COPY ->
                 headline(
                         "down",
                         "No copy is available.",
-                        "These keys have no in-sync copy. Start the servers again. If their data is lost, recover.",
+                        "These keys have no in-sync copy. Restart their servers. If the data is lost,"
+                                + " run recover.",
                         command("recover"));
             case WRITE_QUORUM ->
                 headline(
                         "out-of-sync",
                         "Too few copies are in sync.",
                         "A write needs minInSync copies in sync. "
-                                + repairOr("Start the nodes and wait for the refill, or lower that setting."),
+                                + remedyUnlessBlocked(
+                                        "Start the nodes and wait for the resync, or lower that setting."),
                         command("topology show"));
             case REPLICA_OUT_OF_SYNC -> outOfSync();
             case MOVE_STUCK ->
                 headline(
                         "stuck",
-                        "A move is stuck in its hold.",
+                        "A move is stuck at cutover.",
                         "Restore this router's access to the store, or cancel the move.",
                         command("move") + " --cancel");
             case STALE_TOPOLOGY -> staleTopology();
@@ -96,65 +103,68 @@ final class HealthHeadlines {
                 headline(
                         "down",
                         "The cluster is down.",
-                        "The cluster stops while it lacks a majority, or under cluster-require-full-coverage an owner. Start the nodes again, or wait for the failover.",
+                        "Redis Cluster stops without a majority of primaries, or if a slot is uncovered"
+                                + " and cluster-require-full-coverage is on. Restart the nodes, or wait for failover.",
                         command("check"));
             case FOREIGN_SEED ->
                 headline(
                         "seed",
-                        who("belongs to another cluster.", "belong to another cluster."),
+                        describeNodes("belongs to another cluster.", "belong to another cluster."),
                         "A router that starts during an outage could serve that cluster. Remove the seed from cluster://.",
                         "");
             case SENTINEL_UNREACHABLE ->
                 headline(
                         "sentinel",
-                        who("has an unreachable Sentinel.", "have unreachable Sentinels."),
+                        describeNodes("has an unreachable Sentinel.", "have unreachable Sentinels."),
                         cause()
                                 + "A failover can lose writes, or fail. Start the Sentinel, or correct the node's address.",
                         "");
             case SENTINEL_DISAGREEMENT ->
                 headline(
                         "sentinel",
-                        who("has Sentinels that disagree.", "have Sentinels that disagree."),
+                        describeNodes("has Sentinels that disagree.", "have Sentinels that disagree."),
                         cause() + "Correct the wrong one with SENTINEL REMOVE and SENTINEL MONITOR.",
                         "");
         };
     }
 
     private Headline nodeDown() {
-        String title = who("is down.", "are down.");
-        String newAddress = Wording.shell(worst.node().id() + "=redis://HOST:PORT");
+        String title = describeNodes("is down.", "are down.");
+        String newAddress = Formatting.shellQuote(worst.node().id() + "=redis://HOST:PORT");
         // No plan can be applied during a move.
         String replacement = fleet.table().isMoving()
                 ? command("move") + " --cancel"
                 : command("plan") + " --address " + newAddress + " --apply";
-        String share = Wording.percent(rows().mapToDouble(Row::share).sum());
+        String share =
+                Formatting.percent(affectedRows().mapToDouble(NodeRow::share).sum());
         if (fleet.table().revision().storedReplicas() > 1) {
             boolean served = health.writable() == 1;
             return headline(
                     "down",
-                    title + (served ? " Replicas serve." : ""),
+                    title + (served ? " Replicas are serving." : ""),
                     cause()
-                            + (served ? "Replicas have its " + share + " of the keys. " : "")
-                            + repairOr("Start it again, and it is refilled. Or replace it."),
+                            + (served ? "Replicas cover its " + share + " of the keys. " : "")
+                            + remedyUnlessBlocked("Restart it to resync it, or replace it."),
                     command("move") + " --replace " + newAddress);
-        } else if (rows().allMatch(Row::isReturning)) {
+        } else if (affectedRows().allMatch(NodeRow::isReturning)) {
             return headline(
                     "returning",
-                    who("is coming back.", "are coming back."),
-                    "It serves again when its old values are deleted.",
+                    describeNodes("is coming back.", "are coming back."),
+                    "It will serve again once its stale values are deleted.",
                     "");
         } else if (worst.unwritable() == 0 && fleet.table().isRerouting()) {
             return headline(
                     "down",
                     title + " " + share + " of keys are cold.",
-                    cause() + "Other nodes stand in without its data. Start it again, or give it an empty server.",
+                    cause() + "Other nodes are serving its keys, without its data. Restart it, or replace it with"
+                            + " an empty server.",
                     replacement);
         } else if (fleet.table().isCluster()) {
             return headline(
                     "down",
                     title,
-                    cause()
-                            + "The cluster promotes its replica after cluster-node-timeout. Without one, start it again.",
+                    cause() + "The cluster promotes its replica after cluster-node-timeout. If it has no replica,"
+                            + " restart it.",
                     command("check"));
         } else if (NodeAddress.of(worst.node()).group() != null) {
             return headline(
@@ -166,8 +176,8 @@ final class HealthHeadlines {
         return headline(
                 "down",
                 title,
-                cause() + "Start its server again. If its data is lost, "
-                        + (fleet.table().isMoving() ? "cancel the move first." : "give it an empty one."),
+                cause() + "Restart its server. If its data is lost, "
+                        + (fleet.table().isMoving() ? "cancel the move first." : "replace it with an empty server."),
                 replacement);
     }
 
@@ -176,7 +186,8 @@ final class HealthHeadlines {
             case "OOM" -> "Raise its maxmemory, delete keys, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
-            default -> "Its server is running. Correct the cause there, or the address and login in the topology.";
+            default ->
+                "Its server is running. Fix the cause there, or correct the address and credentials in the topology.";
         };
     }
 
@@ -184,23 +195,24 @@ final class HealthHeadlines {
         if (fleet.table().isCluster()) {
             return headline(
                     "out-of-sync",
-                    who("has failed.", "have failed."),
+                    describeNodes("has failed.", "have failed."),
                     cause()
                             + "It owns no slot, but a primary may lack a replica. Start it with its nodes.conf, or remove it with CLUSTER FORGET.",
                     command("check"));
         }
-        List<Row> refilled = rows().filter(Row::isRefilled).toList();
-        return refilled.isEmpty()
+        List<NodeRow> resyncing = affectedRows().filter(NodeRow::isResyncing).toList();
+        return resyncing.isEmpty()
                 ? headline(
                         "out-of-sync",
-                        who("is out of sync.", "are out of sync."),
-                        "Its keys have one copy less. " + repairOr("It is refilled when every router reaches it."),
+                        describeNodes("is out of sync.", "are out of sync."),
+                        "Its keys have one fewer copy. "
+                                + remedyUnlessBlocked("It will resync once every router can reach it."),
                         command("topology routers"))
                 : new Headline(
                         Level.WORKING,
                         "refill",
-                        Headline.who(refilled, "is being refilled.", "are being refilled."),
-                        "The other nodes serve its keys meanwhile. Restart no other node until it is in sync.",
+                        Headline.describeNodes(resyncing, "is resyncing.", "are resyncing."),
+                        "The other nodes are serving its keys. Do not restart another node until it is in sync.",
                         null,
                         "");
     }
@@ -210,25 +222,26 @@ final class HealthHeadlines {
         if (worst.unwritable() > 0) {
             return headline(
                     "store",
-                    "This router has an old topology.",
+                    "This router's topology is outdated.",
                     "The nodes have seen a newer one. Restore this router's access to the store.",
                     command);
         }
         String title = fleet.cluster().fleet().storeAway() == null
-                ? "The new topology was refused."
+                ? "The new topology was rejected."
                 : fleet.table().isCluster() ? "The cluster cannot be read." : "The store is unreachable.";
         return headline(
                 "store",
                 title,
-                "Version " + fleet.table().version() + " is still served, but no change can follow. "
-                        + Wording.cut(worst.detail(), MAX_DETAIL_LENGTH),
+                "Version " + fleet.table().version() + " is still served, but updates cannot be applied. "
+                        + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH),
                 command);
     }
 
     private Headline headline(String kind, String title, String text, String command) {
         boolean failing = worst.unwritable() > 0;
-        Instant since = rows().filter(row -> row.facts().status().state() != NodeState.UP)
-                .map(row -> row.figures().since())
+        Instant since = affectedRows()
+                .filter(row -> row.snapshot().status().state() != NodeState.UP)
+                .map(row -> row.traffic().since())
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         return new Headline(
@@ -252,30 +265,31 @@ final class HealthHeadlines {
     }
 
     private static String percent(double share) {
-        return share < 0.001 ? "< 0.1 %" : Wording.percent(share);
+        return share < 0.001 ? "< 0.1 %" : Formatting.percent(share);
     }
 
-    private Stream<Row> rows() {
+    private Stream<NodeRow> affectedRows() {
         Set<String> ids = problems.stream().map(problem -> problem.node().id()).collect(Collectors.toSet());
         return fleet.rows().stream().filter(row -> ids.contains(row.node().id()));
     }
 
-    private String who(String singular, String plural) {
-        return Headline.who(worst.node(), problems.size(), singular, plural);
+    private String describeNodes(String singular, String plural) {
+        return Headline.describeNodes(worst.node(), problems.size(), singular, plural);
     }
 
     private String cause() {
-        return "Cause: " + Wording.cut(worst.detail(), MAX_DETAIL_LENGTH).replaceFirst("\\.$", "") + ". ";
+        return "Cause: "
+                + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH).replaceFirst("\\.$", "") + ". ";
     }
 
-    private String repairOr(String remedy) {
-        String blocked = fleet.cluster().fleet().storeAway() != null
+    private String remedyUnlessBlocked(String remedy) {
+        String blockedReason = fleet.cluster().fleet().storeAway() != null
                 ? "the store is unreachable"
                 : fleet.cluster().router().replication().problem();
-        return blocked == null ? remedy : "A repair is blocked: " + blocked + ".";
+        return blockedReason == null ? remedy : "A repair is blocked: " + blockedReason + ".";
     }
 
-    private String command(String verb) {
-        return Headline.command(fleet.cluster(), verb);
+    private String command(String subcommand) {
+        return Headline.command(fleet.cluster(), subcommand);
     }
 }

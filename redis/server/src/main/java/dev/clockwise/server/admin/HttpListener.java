@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.server.ListenRefusal;
+import dev.clockwise.server.BindFailure;
 import dev.clockwise.server.front.TlsFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -38,41 +38,44 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin's connections. When there are too many, the one that has kept us waiting longest is closed. So a crowd
- * that asks nothing keeps nobody out. All state belongs to one event loop; other threads make the answers.
+ * The HTTP transport of the admin server. At the connection limit, the longest-idle connection is closed, so idle
+ * connections cannot lock out other clients. All state is confined to one event loop; requests are handled on worker
+ * threads.
  */
 final class HttpListener implements AutoCloseable {
 
-    static final int LONGEST_LINE = 256 << 10;
-    static final int LONGEST_HEADERS = 64 << 10;
+    static final int MAX_REQUEST_LINE_BYTES = 256 << 10;
+    static final int MAX_HEADER_BYTES = 64 << 10;
 
-    private static final Duration FOR_FIRST_REQUEST = Duration.ofSeconds(5);
+    private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    /** To take an answer, and to send the next request. */
-    private static final Duration AFTER_ANSWER = Duration.ofSeconds(30);
+    /** Time allowed for a client to read a response and send its next request. */
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final EventLoops loop = EventLoops.start("clockwise-admin-http", 1);
-    private final ExecutorService threads =
+    private final ExecutorService workers =
             Executors.newCachedThreadPool(new DefaultThreadFactory("clockwise-admin", true));
-    private final Function<HttpRequest, FullHttpResponse> answers;
+    private final Function<HttpRequest, FullHttpResponse> requestHandler;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
-    private final int most;
+    private final int maxConnections;
     private final InetSocketAddress address;
 
-    /** Connections that we wait for, the oldest first. Each has the timer that will close it. */
-    private final Map<Channel, Future<?>> awaited = new LinkedHashMap<>();
+    /** The idle connections, oldest first, each with the timer that will close it. */
+    private final Map<Channel, Future<?>> idleTimers = new LinkedHashMap<>();
 
-    /** The number of the other connections. A thread makes the answer of each. */
-    private int answering;
+    /** The number of connections whose request is being handled by a worker. */
+    private int activeRequests;
 
-    HttpListener(AdminOptions options, int most, Function<HttpRequest, FullHttpResponse> answers) throws IOException {
-        this.answers = answers;
-        this.most = most;
+    HttpListener(AdminOptions options, int maxConnections, Function<HttpRequest, FullHttpResponse> requestHandler)
+            throws IOException {
+        this.requestHandler = requestHandler;
+        this.maxConnections = maxConnections;
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop.group())
-                .channelFactory(() -> loop.listener(options.address().getAddress()))
+                .channelFactory(() -> loop.newServerChannel(options.address().getAddress()))
                 .option(ChannelOption.SO_REUSEADDR, true)
-                // One new connection in each turn of the loop, so its request is read before others push it out.
+                // Accept one connection per event loop iteration, so that its request is read before newer connections
+                // can evict it.
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<>() {
@@ -85,7 +88,8 @@ final class HttpListener implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
-            throw new IOException("the admin " + new ListenRefusal(options.address(), bound.cause()), bound.cause());
+            throw new IOException(
+                    "the admin server " + new BindFailure(options.address(), bound.cause()), bound.cause());
         }
         channels.add(bound.channel());
         address = (InetSocketAddress) bound.channel().localAddress();
@@ -94,41 +98,46 @@ final class HttpListener implements AutoCloseable {
     private void accept(Channel channel, @Nullable TlsFiles tls) {
         channels.add(channel);
         if (tls != null) {
-            SslHandler handler = tls.handler(channel.alloc(), FOR_FIRST_REQUEST);
-            handler.setCloseNotifyFlushTimeoutMillis(1); // a peer that does not read must not keep its descriptor
+            SslHandler handler = tls.newHandler(channel.alloc(), FIRST_REQUEST_TIMEOUT);
+            handler.setCloseNotifyFlushTimeoutMillis(1); // do not let a peer that stops reading hold a file descriptor
             channel.pipeline().addLast(handler);
         }
-        HttpDecoderConfig limits =
-                new HttpDecoderConfig().setMaxInitialLineLength(LONGEST_LINE).setMaxHeaderSize(LONGEST_HEADERS);
+        HttpDecoderConfig limits = new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES);
         channel.pipeline().addLast(new HttpRequestDecoder(limits), new HttpResponseEncoder(), new Connection());
-        await(channel, FOR_FIRST_REQUEST);
-        channel.closeFuture().addListener(closed -> stopAwaiting(channel));
-        if (awaited.size() + answering > most) {
-            end(awaited.keySet().iterator().next());
+        startIdleTimer(channel, FIRST_REQUEST_TIMEOUT);
+        channel.closeFuture().addListener(closed -> cancelIdleTimer(channel));
+        if (idleTimers.size() + activeRequests > maxConnections) {
+            disconnect(idleTimers.keySet().iterator().next());
         }
     }
 
-    private void await(Channel channel, Duration patience) {
-        awaited.put(
-                channel, channel.eventLoop().schedule(() -> end(channel), patience.toNanos(), TimeUnit.NANOSECONDS));
+    private void startIdleTimer(Channel channel, Duration timeout) {
+        idleTimers.put(
+                channel,
+                channel.eventLoop().schedule(() -> disconnect(channel), timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    private void stopAwaiting(Channel channel) {
-        Future<?> timer = awaited.remove(channel);
+    private void cancelIdleTimer(Channel channel) {
+        Future<?> timer = idleTimers.remove(channel);
         if (timer != null) {
             timer.cancel(false);
         }
     }
 
-    private void end(Channel channel) {
-        stopAwaiting(channel);
+    private void disconnect(Channel channel) {
+        cancelIdleTimer(channel);
         Future<?> unused = channel.close();
     }
 
-    /** One request at a time. If the next one comes before the answer, the connection ends after that answer. */
+    /**
+     * Handles one request at a time. If the client pipelines another request, the connection is closed after the
+     * current response.
+     */
     private final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         private boolean busy;
-        private boolean last;
+        private boolean closeAfterResponse;
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
@@ -136,29 +145,29 @@ final class HttpListener implements AutoCloseable {
                 return;
             }
             if (busy) {
-                last = true;
+                closeAfterResponse = true;
                 return;
             }
             busy = true;
-            answering++;
-            stopAwaiting(context.channel());
-            var unused = CompletableFuture.supplyAsync(() -> answers.apply(request), threads)
+            activeRequests++;
+            cancelIdleTimer(context.channel());
+            var unused = CompletableFuture.supplyAsync(() -> requestHandler.apply(request), workers)
                     .whenCompleteAsync((response, problem) -> send(context.channel(), response), context.executor());
         }
 
         private void send(Channel channel, @Nullable FullHttpResponse response) {
-            answering--;
+            activeRequests--;
             if (response == null) {
-                end(channel);
+                disconnect(channel);
                 return;
             }
-            last |= !HttpUtil.isKeepAlive(response);
-            HttpUtil.setKeepAlive(response, !last);
-            await(channel, AFTER_ANSWER);
+            closeAfterResponse |= !HttpUtil.isKeepAlive(response);
+            HttpUtil.setKeepAlive(response, !closeAfterResponse);
+            startIdleTimer(channel, KEEP_ALIVE_TIMEOUT);
             channel.writeAndFlush(response).addListener(written -> {
                 busy = false;
-                if (last || !written.isSuccess()) {
-                    end(channel);
+                if (closeAfterResponse || !written.isSuccess()) {
+                    disconnect(channel);
                 }
             });
         }
@@ -166,16 +175,16 @@ final class HttpListener implements AutoCloseable {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent) {
-                last = true;
+                closeAfterResponse = true;
                 if (!busy) {
-                    end(context.channel());
+                    disconnect(context.channel());
                 }
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-            end(context.channel());
+            disconnect(context.channel());
         }
     }
 
@@ -185,10 +194,10 @@ final class HttpListener implements AutoCloseable {
 
     @Override
     public void close() {
-        // Through the pipelines, so that TLS clients get close_notify. The end of the loop would only close the
-        // sockets.
+        // Close the channels explicitly so that TLS clients receive close_notify, which shutting down the event loop
+        // would skip.
         Future<?> unusedClose = channels.close().awaitUninterruptibly();
         loop.close();
-        var unused = threads.shutdownNow();
+        var unused = workers.shutdownNow();
     }
 }

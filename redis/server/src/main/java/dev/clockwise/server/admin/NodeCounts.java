@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * What all event loops together counted of a node's calls.
+ * The request counters of one node, summed over all event loops.
  *
- * @param node the node's id
- * @param meters that of each loop
+ * @param node the node id
+ * @param meters the node's meter from each event loop
  */
 record NodeCounts(String node, List<NodeMeter> meters) {
 
-    private static final double[] BOUNDS = bounds();
+    private static final double[] BUCKET_BOUNDS_SECONDS = bounds();
 
     private static double[] bounds() {
         double[] bounds = new double[NodeMeter.BUCKETS + 1];
@@ -32,47 +32,47 @@ record NodeCounts(String node, List<NodeMeter> meters) {
         return bounds;
     }
 
-    /** The counts of a router, by node. */
+    /** Returns the counters of each node, sorted by id. */
     static List<NodeCounts> of(Fleet fleet) {
         SortedMap<String, List<NodeMeter>> byNode = new TreeMap<>();
         for (FleetLoop loop : fleet.loops()) {
             for (NodeMeter meter : loop.meters()) {
-                byNode.computeIfAbsent(meter.node(), any -> new ArrayList<>()).add(meter);
+                byNode.computeIfAbsent(meter.node(), id -> new ArrayList<>()).add(meter);
             }
         }
         return byNode.entrySet().stream()
-                .map(each -> new NodeCounts(each.getKey(), each.getValue()))
+                .map(entry -> new NodeCounts(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    long calls(CommandKind kind, Outcome outcome) {
+    long requests(CommandKind kind, Outcome outcome) {
         return sum(meter -> meter.calls(kind, outcome));
     }
 
-    /** The calls that came to this node because of a key, whatever became of them. */
-    long callsWithKeys() {
-        long calls = 0;
+    /** Returns the number of requests routed to this node by key, regardless of outcome. */
+    long keyedRequests() {
+        long total = 0;
         for (CommandKind kind : EnumSet.complementOf(EnumSet.of(CommandKind.KEYLESS))) {
             for (Outcome outcome : Outcome.values()) {
-                calls += calls(kind, outcome);
+                total += requests(kind, outcome);
             }
         }
-        return calls;
+        return total;
     }
 
-    /** The calls that got an error or no reply. */
+    /** Returns the number of requests that got an error or no reply. */
     long failures() {
-        long calls = 0;
+        long total = 0;
         for (CommandKind kind : CommandKind.values()) {
             for (Outcome outcome : EnumSet.complementOf(EnumSet.of(Outcome.ANSWERED))) {
-                calls += calls(kind, outcome);
+                total += requests(kind, outcome);
             }
         }
-        return calls;
+        return total;
     }
 
-    /** How many replies fell into each bucket of times. */
-    long[] replies() {
+    /** Returns the number of replies in each latency bucket. */
+    long[] latencyBuckets() {
         long[] counts = new long[NodeMeter.BUCKETS + 1];
         Arrays.setAll(counts, bucket -> sum(meter -> meter.replies(bucket)));
         return counts;
@@ -86,11 +86,11 @@ record NodeCounts(String node, List<NodeMeter> meters) {
         return sum(NodeMeter::receivedBytes);
     }
 
-    void times(Family.Histograms histograms) {
-        histograms.put(BOUNDS.clone(), replies(), sum(NodeMeter::nanos) / 1e9, "node", node);
+    void emitLatency(MetricFamilies.HistogramSink histograms) {
+        histograms.put(BUCKET_BOUNDS_SECONDS.clone(), latencyBuckets(), sum(NodeMeter::nanos) / 1e9, "node", node);
     }
 
-    private long sum(ToLongFunction<NodeMeter> number) {
-        return meters.stream().mapToLong(number).sum();
+    private long sum(ToLongFunction<NodeMeter> counter) {
+        return meters.stream().mapToLong(counter).sum();
     }
 }

@@ -15,24 +15,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What one router's counters of each node have done lately. It only reads counters. Thread-safe. */
+/**
+ * Tracks the recent command rate, error rate and latency of each node by sampling the router's counters. Thread-safe.
+ */
 final class NodeHistory {
 
-    /** So many samples make the present figures, and one point of the history. A sample is taken each second. */
-    static final int WINDOW = 10;
+    /** The averaging window for current statistics and for each history point. One sample is taken per second. */
+    static final int WINDOW_SECONDS = 10;
 
-    /** So many points are kept: 15 minutes. */
-    static final int POINTS = 90;
+    /** Covers 15 minutes. */
+    static final int MAX_HISTORY_POINTS = 90;
 
     /**
-     * The figures of one node.
+     * The recent traffic of one node.
      *
-     * @param commands how many with keys it got in the window
-     * @param p99Millis the bound below which 99 % of its replies came; null without replies
-     * @param history commands a second, the oldest first
-     * @param since when it last began or ceased to be up
+     * @param commands the number of keyed commands in the window
+     * @param p99Millis an upper bound on the 99th percentile latency; null if there were no replies
+     * @param history commands per second, oldest first
+     * @param since when the node last went up or down
      */
-    record Figures(
+    record TrafficStats(
             long commands,
             double rate,
             double errorRate,
@@ -43,7 +45,7 @@ final class NodeHistory {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Sample(long nanos, long commands, long failures, long[] replies) {}
 
-    private static final class Track {
+    private static final class Series {
         final Deque<Sample> samples = new ArrayDeque<>();
         final Deque<Long> history = new ArrayDeque<>();
         boolean up = true;
@@ -51,9 +53,9 @@ final class NodeHistory {
     }
 
     private final Fleet fleet;
-    private final Map<String, Track> tracks = new HashMap<>();
+    private final Map<String, Series> seriesByNode = new HashMap<>();
     private long epoch = -1;
-    private long taken;
+    private long sampleCount;
 
     NodeHistory(Fleet fleet) {
         this.fleet = fleet;
@@ -62,78 +64,79 @@ final class NodeHistory {
 
     synchronized void sample(long nanos) {
         Map<String, NodeCounts> counts =
-                NodeCounts.of(fleet).stream().collect(Collectors.toMap(NodeCounts::node, each -> each));
+                NodeCounts.of(fleet).stream().collect(Collectors.toMap(NodeCounts::node, entry -> entry));
         List<NodeStatus> statuses = fleet.statuses();
         Set<String> ids = statuses.stream().map(status -> status.node().id()).collect(Collectors.toSet());
-        tracks.keySet().retainAll(ids);
-        // Commands under an earlier topology say nothing about the shares of this one.
-        long now = fleet.table().topology().epoch();
-        boolean changed = now != epoch;
-        epoch = now;
-        boolean point = ++taken % WINDOW == 0;
+        seriesByNode.keySet().retainAll(ids);
+        // Restart the window after a topology change, because earlier samples do not reflect the new shares.
+        long currentEpoch = fleet.table().topology().epoch();
+        boolean epochChanged = currentEpoch != epoch;
+        epoch = currentEpoch;
+        boolean addHistoryPoint = ++sampleCount % WINDOW_SECONDS == 0;
         for (NodeStatus status : statuses) {
-            Track track = track(status);
-            NodeCounts its = counts.getOrDefault(status.node().id(), new NodeCounts("", List.of()));
-            Sample sample = new Sample(nanos, its.callsWithKeys(), its.failures(), its.replies());
-            track.samples.add(sample);
-            if (point) {
-                track.history.add(Math.round(figures(track).rate()));
+            Series series = seriesFor(status);
+            NodeCounts nodeCounts = counts.getOrDefault(status.node().id(), new NodeCounts("", List.of()));
+            Sample sample =
+                    new Sample(nanos, nodeCounts.keyedRequests(), nodeCounts.failures(), nodeCounts.latencyBuckets());
+            series.samples.add(sample);
+            if (addHistoryPoint) {
+                series.history.add(Math.round(computeStats(series).rate()));
             }
-            while (track.samples.size() > (changed ? 1 : WINDOW + 1)
-                    || track.samples.getFirst().commands() > sample.commands()) {
-                track.samples.remove();
+            while (series.samples.size() > (epochChanged ? 1 : WINDOW_SECONDS + 1)
+                    || series.samples.getFirst().commands() > sample.commands()) {
+                series.samples.remove();
             }
-            if (track.history.size() > POINTS) {
-                track.history.remove();
+            if (series.history.size() > MAX_HISTORY_POINTS) {
+                series.history.remove();
             }
         }
     }
 
-    private Track track(NodeStatus status) {
-        Track track = tracks.computeIfAbsent(status.node().id(), id -> new Track());
+    private Series seriesFor(NodeStatus status) {
+        Series series = seriesByNode.computeIfAbsent(status.node().id(), id -> new Series());
         boolean up = status.state() == NodeState.UP || status.state() == NodeState.DRAINED;
-        if (up != track.up) {
-            track.up = up;
-            track.since = Instant.now();
+        if (up != series.up) {
+            series.up = up;
+            series.since = Instant.now();
         }
-        return track;
+        return series;
     }
 
-    /** The figures of a node. They are empty right after a change of owners. */
-    synchronized Figures of(NodeStatus status) {
-        Track track = track(status);
-        return epoch == fleet.table().topology().epoch() && !track.samples.isEmpty()
-                ? figures(track)
-                : new Figures(0, 0, 0, null, List.copyOf(track.history), since(track));
+    /** Returns the statistics of a node. The rates are zero right after an epoch change. */
+    synchronized TrafficStats statsOf(NodeStatus status) {
+        Series series = seriesFor(status);
+        return epoch == fleet.table().topology().epoch() && !series.samples.isEmpty()
+                ? computeStats(series)
+                : new TrafficStats(0, 0, 0, null, List.copyOf(series.history), since(series));
     }
 
-    private static Instant since(Track track) {
-        return track.since.truncatedTo(ChronoUnit.SECONDS);
+    private static Instant since(Series series) {
+        return series.since.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static Figures figures(Track track) {
-        Sample first = track.samples.getFirst();
-        Sample last = track.samples.getLast();
+    private static TrafficStats computeStats(Series series) {
+        Sample first = series.samples.getFirst();
+        Sample last = series.samples.getLast();
         double seconds = Math.max(1, last.nanos() - first.nanos()) / 1e9;
         long commands = Math.max(0, last.commands() - first.commands());
-        return new Figures(
+        return new TrafficStats(
                 commands,
                 commands / seconds,
                 Math.max(0, last.failures() - first.failures()) / seconds,
                 p99(first.replies(), last.replies()),
-                List.copyOf(track.history),
-                since(track));
+                List.copyOf(series.history),
+                since(series));
     }
 
     private static @Nullable Double p99(long[] before, long[] after) {
-        long all = 0;
+        long total = 0;
         for (int i = 0; i < after.length; i++) {
-            all += after[i] - before[i];
+            total += after[i] - before[i];
         }
-        long below = 0;
-        for (int i = 0; i < after.length && all > 0; i++) {
-            below += after[i] - before[i];
-            if (100 * below >= 99 * all) {
+        long cumulative = 0;
+        for (int i = 0; i < after.length && total > 0; i++) {
+            cumulative += after[i] - before[i];
+            if (100 * cumulative >= 99 * total) {
                 return NodeMeter.bound(i) / 1e3;
             }
         }

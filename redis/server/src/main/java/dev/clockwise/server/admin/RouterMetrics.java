@@ -14,15 +14,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** The metrics of routers and of their process. Nothing is counted here: each scrape reads what the event loops counted. */
+/**
+ * Exposes router, JVM and process metrics to Prometheus. Holds no counters itself; each scrape reads those of the event
+ * loops.
+ */
 final class RouterMetrics implements MultiCollector {
 
-    private final Served served;
+    private final AdminContext context;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
-    RouterMetrics(Served served) {
-        this.served = served;
+    RouterMetrics(AdminContext context) {
+        this.context = context;
         registry.register(this);
         JvmMemoryMetrics.builder().register(registry);
         JvmBufferPoolMetrics.builder().register(registry);
@@ -31,7 +34,7 @@ final class RouterMetrics implements MultiCollector {
         ProcessMetrics.builder().register(registry);
     }
 
-    /** All of them in Prometheus' text format 0.0.4. */
+    /** Returns all metrics in the Prometheus text format, version 0.0.4. */
     String text() {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
@@ -45,7 +48,7 @@ final class RouterMetrics implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         try {
-            return new Scrape(served.version(), ClusterScrape.of(served.clusters())).snapshots();
+            return new MetricsScrape(context.version(), ClusterScrape.of(context.clusters())).snapshots();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new MetricSnapshots();

@@ -9,25 +9,31 @@ import dev.clockwise.server.health.HealthMonitor;
 import dev.clockwise.topology.TopologySource;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster that an admin reports on: its listener, its health and the shares of its nodes. Thread-safe. */
+/**
+ * The admin server's view of one fleet (an entry under {@code clusters}): its listener, health monitor and node shares.
+ * Thread-safe.
+ */
 final class ServedCluster {
     private final RedisListener listener;
     private final HealthMonitor monitor;
-    private @Nullable RoutingTable balancedTable;
-    private @Nullable Balance balance;
+    private @Nullable RoutingTable cachedTable;
+    private @Nullable Balance cachedBalance;
 
     ServedCluster(RedisListener listener) {
         this.listener = listener;
         monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
     }
 
-    /** Returns the shares of a table's nodes. The last result is cached, because a large ring takes a while. */
+    /**
+     * Returns the node shares for a routing table. The last result is cached, because it is expensive to compute for a
+     * large ring.
+     */
     synchronized Balance shares(RoutingTable table) {
-        if (balance == null || balancedTable != table) {
-            balance = Balance.of(table.placement());
-            balancedTable = table;
+        if (cachedBalance == null || cachedTable != table) {
+            cachedBalance = Balance.of(table.placement());
+            cachedTable = table;
         }
-        return balance;
+        return cachedBalance;
     }
 
     RedisListener listener() {

@@ -1,7 +1,7 @@
 /**
- * What operators ask a running router over HTTP. Begin at {@code Admin}: a request passes the {@code Gate}, and the
- * {@code Page} of its path turns the {@code Query} into an {@code Answer}. {@code Served} holds the clusters that pages
- * look at. {@code RouterMetrics} serves Prometheus, with a new {@code Scrape} each time.
+ * The router's admin HTTP API. {@code AdminServer} checks each request with {@code AdminAccessControl} and dispatches
+ * it to the {@code AdminEndpoint} for its path. Endpoints read router state through {@code AdminContext}. The
+ * Prometheus metrics are defined in {@code MetricsScrape}.
  */
 @NullMarked
 package dev.clockwise.server.admin;

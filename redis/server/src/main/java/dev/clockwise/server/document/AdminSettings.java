@@ -4,18 +4,18 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where operators ask the server, by HTTP.
+ * The {@code admin} section of a server document, which configures the admin HTTP server.
  *
- * @param address where it listens
- * @param token what they must show; null for nothing, on the loopback address only
- * @param tls by what files TLS is spoken; null for plain HTTP, on the loopback address only
+ * @param address the address to bind
+ * @param token the required bearer token; may be null only on loopback
+ * @param tls the certificate and key; may be null only on loopback
  */
 public record AdminSettings(
         InetSocketAddress address,
         @Nullable String token,
-        @Nullable Pem tls) {
+        @Nullable PemFiles tls) {
 
-    /** Hides the token. */
+    /** Returns a description that hides the token. */
     @Override
     public String toString() {
         return "AdminSettings[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times, sizes and addresses as server documents write them. Stateless. */
+/** Parses and formats the durations, sizes and addresses used in server documents. */
 final class Quantities {
 
     private static final Pattern TIME = Pattern.compile("(0|[1-9][0-9]{0,8})(ms|s|m|h)");
@@ -19,8 +19,8 @@ final class Quantities {
 
     private Quantities() {}
 
-    /** A whole number of milliseconds, seconds, minutes or hours. */
-    static Duration time(Value value, String what, Duration least, Duration most) {
+    /** Parses an integer with the unit ms, s, m or h. */
+    static Duration parseDuration(Value value, String label, Duration min, Duration max) {
         if (value instanceof Scalar scalar) {
             Matcher time = TIME.matcher(scalar.text());
             if (time.matches()) {
@@ -31,17 +31,19 @@ final class Quantities {
                     case "m" -> Duration.ofMinutes(number);
                     default -> Duration.ofHours(number);
                 };
-                if (duration.compareTo(least) >= 0 && duration.compareTo(most) <= 0) {
+                if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) {
                     return duration;
                 }
             }
         }
         throw value.isNot(
-                what, "a time from " + text(least) + " to " + text(most), ": write it as 100ms, 5s, 2m or 1h");
+                label,
+                "a duration from " + formatDuration(min) + " to " + formatDuration(max),
+                ": write it as 100ms, 5s, 2m or 1h");
     }
 
-    /** A whole number of bytes, or of KB, MB or GB of 1,024 of the next smaller. */
-    static long size(Value value, String what, long least, long most) {
+    /** Parses an integer with the unit B, KB, MB or GB, in powers of 1,024. */
+    static long parseSize(Value value, String label, long min, long max) {
         if (value instanceof Scalar scalar) {
             Matcher size = SIZE.matcher(scalar.text());
             if (size.matches()) {
@@ -52,16 +54,17 @@ final class Quantities {
                     default -> 30;
                 };
                 long bytes = Long.parseLong(size.group(1)) << shift;
-                if (bytes >= least && bytes <= most) {
+                if (bytes >= min && bytes <= max) {
                     return bytes;
                 }
             }
         }
-        throw value.isNot(what, "a size from " + bytes(least) + " to " + bytes(most), ": write it as 64KB or 512MB");
+        throw value.isNot(
+                label, "a size from " + formatSize(min) + " to " + formatSize(max), ": write it as 64KB or 512MB");
     }
 
-    /** An address of IPv4, or of IPv6 in brackets, or localhost, and a port. */
-    static InetSocketAddress address(String what, String text) {
+    /** Parses host:port, where the host is an IPv4 address, a bracketed IPv6 address or localhost. */
+    static InetSocketAddress parseAddress(String label, String text) {
         Matcher parts = ADDRESS.matcher(text);
         if (parts.matches() && Integer.parseInt(parts.group(2)) <= 65_535) {
             String host = parts.group(1);
@@ -70,22 +73,22 @@ final class Quantities {
                     ? InetAddress.getLoopbackAddress().getAddress()
                     : NetUtil.createByteArrayFromIpAddressString(bare);
             if (bytes != null) {
-                return new InetSocketAddress(of(bytes), Integer.parseInt(parts.group(2)));
+                return new InetSocketAddress(toInetAddress(bytes), Integer.parseInt(parts.group(2)));
             }
         }
-        throw new IllegalArgumentException(what + " must be an address and a port (was " + text
+        throw new IllegalArgumentException(label + " must be an IP address and a port (was " + text
                 + "): write it as 127.0.0.1:7379, \"[::1]:7379\" or localhost:7379");
     }
 
-    private static InetAddress of(byte[] address) {
+    private static InetAddress toInetAddress(byte[] address) {
         try {
             return InetAddress.getByAddress(address);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+            throw new IllegalStateException("an IP address must have 4 or 16 bytes", e);
         }
     }
 
-    private static String text(Duration time) {
+    private static String formatDuration(Duration time) {
         if (time.toMillis() % 1000 != 0) {
             return time.toMillis() + "ms";
         }
@@ -93,8 +96,8 @@ final class Quantities {
         return seconds > 0 && seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds + "s";
     }
 
-    /** A size as documents write it, of whole KB. */
-    static String bytes(long size) {
+    /** Formats a size in whole MB if possible, and otherwise in KB. */
+    static String formatSize(long size) {
         return size % (1 << 20) == 0 ? (size >> 20) + "MB" : (size >> 10) + "KB";
     }
 }

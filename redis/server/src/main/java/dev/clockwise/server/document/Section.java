@@ -14,49 +14,49 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named fields of a server document, read by their kinds.
+ * Typed access to the fields of one mapping in a server document (the router's configuration file).
  *
- * @param owner how messages call whose fields they are
- * @param directory to which files are relative
+ * @param sectionLabel the name of this section in error messages
+ * @param directory the base directory for relative paths
  */
-record Section(Mapping fields, String owner, Path directory) {
+record Section(Mapping fields, String sectionLabel, Path directory) {
 
-    /** Fields of which each must be one of those known. */
-    static Section of(Mapping fields, String owner, Path directory, List<String> known) {
-        fields.allow(owner, known);
-        return new Section(fields, owner, directory);
+    /** Creates a section, rejecting unknown fields. */
+    static Section of(Mapping fields, String sectionLabel, Path directory, List<String> allowedFields) {
+        fields.allow(sectionLabel, allowedFields);
+        return new Section(fields, sectionLabel, directory);
     }
 
-    /** The fields of a field, none where that is left out. */
-    Section section(String name, List<String> known) {
+    /** Returns a nested section, which is empty if the field is absent. */
+    Section section(String name, List<String> allowedFields) {
         Value value = fields.find(name);
-        Mapping mapping = value == null ? new Mapping(Map.of(), fields.place()) : mapping(value, what(name));
-        return of(mapping, what(name), directory, known);
+        Mapping mapping = value == null ? new Mapping(Map.of(), fields.place()) : mapping(value, label(name));
+        return of(mapping, label(name), directory, allowedFields);
     }
 
-    /** The fields of a value. What stands there instead is not shown: a token, a key or a password may. */
-    static Mapping mapping(Value value, String what) {
-        if (isWritten(value)) {
-            throw unshown(value, what, "a mapping", ": write its fields in braces, or one a line");
+    /** Requires the value to be a mapping. The error omits the actual value, which could be a misplaced secret. */
+    static Mapping mapping(Value value, String label) {
+        if (isNonEmptyScalar(value)) {
+            throw redactedTypeError(value, label, "a mapping", ": write its fields in braces, or one per line");
         }
-        return value.mapping(what);
+        return value.mapping(label);
     }
 
-    private static boolean isWritten(Value value) {
+    private static boolean isNonEmptyScalar(Value value) {
         return value instanceof Scalar scalar && !scalar.text().isEmpty();
     }
 
-    private static DocumentException unshown(Value value, String what, String expected, String remedy) {
-        return value.place().error(what + " must be " + expected + " (what it was is not shown)" + remedy);
+    private static DocumentException redactedTypeError(Value value, String label, String expected, String remedy) {
+        return value.place().error(label + " must be " + expected + " (value not shown)" + remedy);
     }
 
     boolean has(String name) {
         return fields.find(name) != null;
     }
 
-    /** How messages call a field. */
-    String what(String name) {
-        return name + " of " + owner;
+    /** Returns the name of a field for error messages. */
+    String label(String name) {
+        return name + " of " + sectionLabel;
     }
 
     DocumentException error(String name, String problem) {
@@ -64,93 +64,94 @@ record Section(Mapping fields, String owner, Path directory) {
     }
 
     String text(String name) {
-        return fields.require(owner, name).text(what(name));
+        return fields.require(sectionLabel, name).text(label(name));
     }
 
-    int count(String name, int standard, int most) {
+    int count(String name, int defaultValue, int max) {
         Value value = fields.find(name);
-        return value == null ? standard : (int) value.integer(what(name), 1, most);
+        return value == null ? defaultValue : (int) value.integer(label(name), 1, max);
     }
 
-    /** A number, or {@code none}, which is 0. */
-    int countOrNone(String name, int most) {
-        return isWord(name, "none") ? 0 : count(name, 0, most);
+    /** Returns a positive integer, or 0 if the field is {@code none} or absent. */
+    int countOrNone(String name, int max) {
+        return hasValue(name, "none") ? 0 : count(name, 0, max);
     }
 
-    boolean truth(String name) {
+    boolean flag(String name) {
         Value value = fields.find(name);
-        return value != null && value.truth(what(name));
+        return value != null && value.truth(label(name));
     }
 
-    Duration time(String name, Duration standard, Duration least, Duration most) {
+    Duration duration(String name, Duration defaultValue, Duration min, Duration max) {
         Value value = fields.find(name);
-        return value == null ? standard : Quantities.time(value, what(name), least, most);
+        return value == null ? defaultValue : Quantities.parseDuration(value, label(name), min, max);
     }
 
-    /** A time, or a word, for which this is null. */
+    /** Returns a duration, or null if the field equals {@code disabledValue}. */
     @Nullable
-    Duration timeOr(String word, String name, @Nullable Duration standard, Duration least, Duration most) {
-        if (isWord(name, word)) {
+    Duration durationOrNull(
+            String disabledValue, String name, @Nullable Duration defaultValue, Duration min, Duration max) {
+        if (hasValue(name, disabledValue)) {
             return null;
         }
         Value value = fields.find(name);
-        return value == null ? standard : Quantities.time(value, what(name), least, most);
+        return value == null ? defaultValue : Quantities.parseDuration(value, label(name), min, max);
     }
 
-    long size(String name, long standard, long least, long most) {
+    long size(String name, long defaultValue, long min, long max) {
         Value value = fields.find(name);
-        return value == null ? standard : Quantities.size(value, what(name), least, most);
+        return value == null ? defaultValue : Quantities.parseSize(value, label(name), min, max);
     }
 
-    /** A constant, which documents spell in lower case, with hyphens. */
-    <T extends Enum<T>> T choice(String name, T standard) {
+    /** Returns an enum constant, written in lowercase with hyphens. */
+    <T extends Enum<T>> T choice(String name, T defaultValue) {
         Value value = fields.find(name);
-        List<T> all = List.of(standard.getDeclaringClass().getEnumConstants());
-        List<String> words = all.stream()
-                .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+        List<T> constants = List.of(defaultValue.getDeclaringClass().getEnumConstants());
+        List<String> names = constants.stream()
+                .map(constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .toList();
-        return value == null ? standard : all.get(words.indexOf(value.word(what(name), words)));
+        return value == null ? defaultValue : constants.get(names.indexOf(value.word(label(name), names)));
     }
 
-    boolean isWord(String name, String word) {
-        return fields.find(name) instanceof Scalar scalar && scalar.text().equals(word);
+    boolean hasValue(String name, String expected) {
+        return fields.find(name) instanceof Scalar scalar && scalar.text().equals(expected);
     }
 
-    /** An address; that of {@code standard} where it is left out. */
-    InetSocketAddress address(String name, String standard) {
+    /** Returns a socket address, or the default if the field is absent. */
+    InetSocketAddress address(String name, String defaultValue) {
         Value value = fields.find(name);
-        String text = value == null ? standard : value.text(what(name));
-        return fields.placeOf(name).check(() -> Quantities.address(what(name), text), "");
+        String text = value == null ? defaultValue : value.text(label(name));
+        return fields.placeOf(name).check(() -> Quantities.parseAddress(label(name), text), "");
     }
 
     Path file(String name) {
         String text = text(name);
         return fields.placeOf(name)
-                .check(() -> text.isEmpty() ? noFile(name) : directory.resolve(text), ": name a file");
+                .check(() -> text.isEmpty() ? rejectEmptyPath(name) : directory.resolve(text), ": specify a file path");
     }
 
-    private Path noFile(String name) {
-        throw new IllegalArgumentException(what(name) + " must not be empty");
+    private Path rejectEmptyPath(String name) {
+        throw new IllegalArgumentException(label(name) + " must not be empty");
     }
 
-    /** Certificate and key; null where they are left out. */
+    /** Returns the certificate and key paths, or null if the field is absent. */
     @Nullable
-    Pem pem(String name) {
+    PemFiles pem(String name) {
         if (!has(name)) {
             return null;
         }
         Section files = section(name, List.of("certificate", "key"));
-        return new Pem(files.file("certificate"), files.file("key"));
+        return new PemFiles(files.file("certificate"), files.file("key"));
     }
 
-    /** What {@code reader} makes of each item of a list, in order; nothing where it is left out. */
+    /** Maps each item of a list with {@code reader}. Returns an empty list if the field is absent. */
     <T> List<T> list(String name, Function<Value, T> reader) {
         Value value = fields.find(name);
-        if (value != null && isWritten(value)) {
-            throw unshown(value, what(name), "a list", ": write it in brackets, [] where it is empty");
+        if (value != null && isNonEmptyScalar(value)) {
+            throw redactedTypeError(value, label(name), "a list", ": write it in brackets, or [] for an empty list");
         }
         return value == null
                 ? List.of()
-                : value.sequence(what(name)).items().stream().map(reader).toList();
+                : value.sequence(label(name)).items().stream().map(reader).toList();
     }
 }

@@ -8,40 +8,42 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server serves: a document in YAML or JSON, described in {@code docs/server-document.md}. Reading is strict: whatever
- * is unknown, misspelled, doubled or out of range is an error that names the line; no error shows a secret. Immutable.
+ * The router's configuration file, in YAML or JSON, as described in {@code docs/server-document.md}. Parsing is strict:
+ * unknown, duplicate and out-of-range fields are errors. Errors include the line number and never reveal secrets.
+ * Immutable.
  *
- * @param admin where operators ask; null for nowhere
- * @param threads how many event loops serve all clusters
- * @param drain how long clients may wait for replies when the server ends
- * @param clusters at least one, of distinct names and addresses
+ * @param admin the admin HTTP server settings, or null if it is disabled
+ * @param threads the number of event loops, shared by all listeners
+ * @param drain how long to wait for pending replies at shutdown
+ * @param clusters the fleets to serve; at least one, with unique names and addresses
  */
-public record ServerDocument(@Nullable AdminSettings admin, int threads, Duration drain, List<Cluster> clusters) {
+public record ServerDocument(
+        @Nullable AdminSettings admin, int threads, Duration drain, List<ClusterSettings> clusters) {
 
     static final String KIND = "a server document";
 
     /**
-     * The document in a file. Files that it names are relative to its directory; they are not read.
+     * Reads a document from a file. Paths in it are resolved against the file's directory but are not opened.
      *
-     * @throws dev.clockwise.topology.document.DocumentException if the file cannot be read, or holds no such document
+     * @throws dev.clockwise.topology.document.DocumentException if the file is unreadable or invalid
      */
     public static ServerDocument read(Path file) {
         return of(SettingsDocument.read(file, KIND), file);
     }
 
     /**
-     * A document.
+     * Parses a document.
      *
-     * @param file what messages call it, and to whose directory files are relative
-     * @throws dev.clockwise.topology.document.DocumentException if it is none
+     * @param file the path used in error messages and for resolving relative paths
+     * @throws dev.clockwise.topology.document.DocumentException if the document is invalid
      */
     public static ServerDocument parse(String document, Path file) {
         return of(SettingsDocument.parse(document, file.toString(), KIND), file);
     }
 
     private static ServerDocument of(Mapping fields, Path file) {
-        Path whole = file.toAbsolutePath();
-        Path directory = whole.getParent();
-        return ServerReader.read(fields, directory == null ? whole : directory);
+        Path absolute = file.toAbsolutePath();
+        Path directory = absolute.getParent();
+        return ServerDocumentReader.read(fields, directory == null ? absolute : directory);
     }
 }

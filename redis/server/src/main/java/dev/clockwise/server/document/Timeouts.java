@@ -3,9 +3,9 @@ package dev.clockwise.server.document;
 import java.time.Duration;
 
 /**
- * How long nodes are waited for.
+ * Timeouts for connections to Redis nodes.
  *
- * @param connect until a connection is there
- * @param reply until a command has its reply
+ * @param connect the time allowed to establish a connection
+ * @param reply the time allowed for the reply to a command
  */
 public record Timeouts(Duration connect, Duration reply) {}

@@ -1,7 +1,7 @@
 /**
- * The settings of a server. Begin at {@code ServerDocument}: it holds each {@code Cluster} and the
- * {@code AdminSettings}. {@code ServerReader} and {@code ClusterReader} read them, one {@code Section} at a time.
- * {@code Quantities} reads sizes and durations.
+ * The router's configuration file. {@code ServerDocument} holds the {@code AdminSettings} and one
+ * {@code ClusterSettings} per fleet. {@code ServerDocumentReader} and {@code ClusterSettingsReader} parse them, using
+ * {@code Section} for field access and {@code Quantities} for sizes and durations.
  */
 @NullMarked
 package dev.clockwise.server.document;

@@ -1,9 +1,9 @@
 package dev.clockwise.server.front;
 
 import dev.clockwise.router.client.ClientChannel;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
-import dev.clockwise.router.command.session.Users;
+import dev.clockwise.router.command.session.Authenticator;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.wire.Limits;
@@ -16,43 +16,45 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
-/** Connects each client that passed the {@link ClientFilter} to a router. Its state is thread-safe. */
+/** Sets up the Netty pipeline for each client admitted by {@link ClientFilter}. Thread-safe. */
 public final class ClientAcceptor extends ChannelInitializer<Channel> {
 
-    /** What the clients of one event loop share. */
+    /** The objects shared by all clients on one event loop. */
     private record LoopServices(FleetLoop router, RedisCommands commands, TimeoutSweep sweep) {}
 
-    private final FrontOptions options;
+    private final ClientOptions options;
     private final Limits limits;
-    private final Refusals refusals = new Refusals();
+    private final RejectionCounters rejections = new RejectionCounters();
     private final Map<EventLoop, LoopServices> servicesByLoop = new HashMap<>();
 
     /**
-     * Accepts clients for a router.
+     * Creates an acceptor for a router.
      *
-     * @param passwords checks passwords, which takes long
+     * @param passwordExecutor runs the slow password verification off the event loops
      */
-    public ClientAcceptor(RedisRouter router, FrontOptions options, Executor passwords) {
+    public ClientAcceptor(RedisRouter router, ClientOptions options, Executor passwordExecutor) {
         this.options = options;
-        this.limits = options.limits().ofRequests();
-        Users users = options.users().isEmpty() ? Users.NONE : new PasswordUsers(options.users(), passwords, refusals);
-        Admission admission =
-                new Admission(users, options.limits().rate(), options.compatibility(), options.slowlogUsers());
+        this.limits = options.limits().parserLimits();
+        Authenticator users = options.users().isEmpty()
+                ? Authenticator.NONE
+                : new PasswordAuthenticator(options.users(), passwordExecutor, rejections);
+        ClientPolicy admission =
+                new ClientPolicy(users, options.limits().rate(), options.compatibility(), options.slowlogUsers());
         List<FleetLoop> loops = router.fleet().loops();
 
         for (FleetLoop loop : loops) {
             servicesByLoop.put(
-                    loop.loop(),
+                    loop.eventLoop(),
                     new LoopServices(
                             loop,
                             router.commands(loop, admission),
-                            new TimeoutSweep(loop.loop(), options.limits().shortest())));
+                            new TimeoutSweep(loop.eventLoop(), options.limits().shortestTimeout())));
         }
     }
 
-    /** How many clients were refused or closed. */
-    public Refusals refusals() {
-        return refusals;
+    /** Returns the counts of rejected and disconnected clients. */
+    public RejectionCounters rejections() {
+        return rejections;
     }
 
     @Override
@@ -60,14 +62,15 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         if (options.tls() != null) {
             client.pipeline()
                     .addLast(options.tls()
-                            .handler(client.alloc(), options.limits().handshake()));
+                            .newHandler(client.alloc(), options.limits().handshakeTimeout()));
         }
         LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
         ClientChannel channel =
                 new ClientChannel(client, services.router, sink -> services.commands.open(limits, sink));
         client.pipeline()
                 .addLast(
-                        new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals),
+                        new ClientTimeoutHandler(
+                                client, channel.session(), options.limits(), services.sweep, rejections),
                         channel);
     }
 }

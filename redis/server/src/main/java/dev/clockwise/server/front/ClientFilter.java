@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.DescriptorBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,64 +12,67 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a client in, or not. It works in the listener's own event loop. So a crowd of refused clients never holds file
- * descriptors while it waits for a busy loop.
+ * Admits or rejects new connections by source network, client limit and available file descriptors. Runs on the
+ * listener's event loop, so that rejected connections are closed promptly instead of holding descriptors while queued
+ * for a busy loop.
  */
 public final class ClientFilter extends ChannelInboundHandlerAdapter {
 
-    private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAX_CLIENTS_ERROR =
+            "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private final FrontOptions options;
-    private final Descriptors descriptors;
-    private final Refusals refusals;
-    private final AtomicInteger present = new AtomicInteger();
+    private final ClientOptions options;
+    private final DescriptorBudget descriptors;
+    private final RejectionCounters rejections;
+    private final AtomicInteger connectedClients = new AtomicInteger();
 
-    /** The filter of one listener. */
-    public ClientFilter(FrontOptions options, Descriptors descriptors, Refusals refusals) {
+    public ClientFilter(ClientOptions options, DescriptorBudget descriptors, RejectionCounters rejections) {
         this.options = options;
         this.descriptors = descriptors;
-        this.refusals = refusals;
+        this.rejections = rejections;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext listener, Object accepted) {
         Channel client = (Channel) accepted;
-        Refusal refusal = admit(client);
-        if (refusal == null) {
+        RejectionReason reason = admit(client);
+        if (reason == null) {
             listener.fireChannelRead(client);
             return;
         }
-        refusals.add(refusal, client.remoteAddress());
+        rejections.add(reason, client.remoteAddress());
         listener.channel().eventLoop().register(client).addListener(registered -> {
-            if (refusal != Refusal.NETWORK && options.tls() == null) {
-                Future<?> unused = client.writeAndFlush(Unpooled.wrappedBuffer(TOO_MANY));
+            if (reason != RejectionReason.NETWORK && options.tls() == null) {
+                Future<?> unused = client.writeAndFlush(Unpooled.wrappedBuffer(MAX_CLIENTS_ERROR));
             }
             Future<?> unused = client.close();
         });
     }
 
-    /** Gives the client a place until it closes, or reports why it gets none. */
-    private @Nullable Refusal admit(Channel client) {
+    /**
+     * Reserves capacity for the client until it disconnects and returns null, or returns the reason for rejecting it.
+     */
+    private @Nullable RejectionReason admit(Channel client) {
         if (!isAllowed(client)) {
-            return Refusal.NETWORK;
+            return RejectionReason.NETWORK;
         }
-        if (present.get() >= options.limits().clients()) {
-            return Refusal.CLIENTS;
+        if (connectedClients.get() >= options.limits().maxClients()) {
+            return RejectionReason.CLIENTS;
         }
-        if (!descriptors.takeForNewClient()) {
-            return Refusal.DESCRIPTORS;
+        if (!descriptors.tryAcquireForClient()) {
+            return RejectionReason.DESCRIPTORS;
         }
-        present.incrementAndGet();
-        client.closeFuture().addListener(gone -> {
-            present.decrementAndGet();
-            descriptors.giveBack();
+        connectedClients.incrementAndGet();
+        client.closeFuture().addListener(closed -> {
+            connectedClients.decrementAndGet();
+            descriptors.release();
         });
         return null;
     }
 
     private boolean isAllowed(Channel client) {
         return options.allow().isEmpty()
-                || (client.remoteAddress() instanceof InetSocketAddress from
-                        && options.allow().stream().anyMatch(subnet -> subnet.contains(from.getAddress())));
+                || (client.remoteAddress() instanceof InetSocketAddress remote
+                        && options.allow().stream().anyMatch(subnet -> subnet.contains(remote.getAddress())));
     }
 }

@@ -1,48 +1,45 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.wire.Limits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clients of a listener may ask of it.
+ * The resource limits and timeouts for a listener's clients.
  *
- * @param clients so many at a time
- * @param requestBytes the longest argument of a request
- * @param outputBytes a client may leave so many bytes of replies unread
- * @param unread or more, for so long
- * @param rate so many commands of a client are served a second, 0 for any number: more are read later
- * @param idle a client that asks for nothing for so long is closed; null to keep it
- * @param handshake so soon TLS and login are to be over
- * @param frame so soon a request is to be whole, and a second later for each 64 KiB of it that have come
+ * @param maxClients the maximum number of concurrent clients
+ * @param requestBytes the maximum size of one request argument
+ * @param outputBytes the number of reply bytes that a client may leave unread indefinitely
+ * @param unreadTimeout how long a client may exceed {@code outputBytes}
+ * @param rate the maximum commands per second per client, or 0 for no limit; excess commands are delayed
+ * @param idleTimeout the inactivity period after which a client is disconnected, or null for none
+ * @param handshakeTimeout the time allowed for the TLS handshake and authentication
+ * @param requestTimeout the time allowed to send a complete request, extended by one second per 64 KiB received
  */
 public record ClientLimits(
-        int clients,
+        int maxClients,
         int requestBytes,
         long outputBytes,
-        Duration unread,
+        Duration unreadTimeout,
         int rate,
-        @Nullable Duration idle,
-        Duration handshake,
-        Duration frame) {
+        @Nullable Duration idleTimeout,
+        Duration handshakeTimeout,
+        Duration requestTimeout) {
 
-    /** What a request has beside its longest argument. */
-    private static final int FRAMING = 64 << 10;
-
-    /**
-     * The longest argument that may be allowed: as in Redis 512 MiB, where that is an eighth of the memory that this
-     * process has for such bytes, for a request is held whole, and copied while it grows.
-     */
-    public static final int MOST_REQUEST_BYTES = Memory.PROCESS.largestValue();
+    /** Allowance for the parts of a request other than its largest argument. */
+    private static final int FRAMING_BYTES = 64 << 10;
 
     /**
-     * 20,000 clients, requests as large as they may be within 30 s, 64 MiB unread for 60 s, any rate, idle as
-     * long as they like.
+     * The upper bound for {@code requestBytes}: 512 MiB as in Redis, or one eighth of the buffer memory if that is
+     * less. A request is buffered in full and copied as it grows.
      */
+    public static final int MAX_REQUEST_BYTES = MemoryBudget.PROCESS.maxValueBytes();
+
+    /** The defaults, which have no rate limit and no idle timeout. */
     public static final ClientLimits DEFAULT = new ClientLimits(
             20_000,
-            MOST_REQUEST_BYTES,
+            MAX_REQUEST_BYTES,
             64 << 20,
             Duration.ofSeconds(60),
             0,
@@ -50,15 +47,15 @@ public record ClientLimits(
             Duration.ofSeconds(10),
             Duration.ofSeconds(30));
 
-    /** What a request may ask memory for. */
-    public Limits ofRequests() {
-        return Limits.DEFAULT.withFrameBytes(requestBytes + FRAMING);
+    /** Returns the size limits for the request parser. */
+    public Limits parserLimits() {
+        return Limits.DEFAULT.withFrameBytes(requestBytes + FRAMING_BYTES);
     }
 
-    /** The shortest of the times, which decides how often clients are looked at. */
-    Duration shortest() {
-        Duration shortest = handshake.compareTo(frame) < 0 ? handshake : frame;
-        shortest = shortest.compareTo(unread) < 0 ? shortest : unread;
-        return idle != null && idle.compareTo(shortest) < 0 ? idle : shortest;
+    /** Returns the shortest timeout, which determines how often timeouts are checked. */
+    Duration shortestTimeout() {
+        Duration shortest = handshakeTimeout.compareTo(requestTimeout) < 0 ? handshakeTimeout : requestTimeout;
+        shortest = shortest.compareTo(unreadTimeout) < 0 ? shortest : unreadTimeout;
+        return idleTimeout != null && idleTimeout.compareTo(shortest) < 0 ? idleTimeout : shortest;
     }
 }

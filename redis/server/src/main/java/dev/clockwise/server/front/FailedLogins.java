@@ -4,45 +4,45 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Counts wrong passwords by address. After {@value #MOST}, it is slowed. One is forgiven in three seconds. Of IPv6 the network
- * of 64 bits counts, because whoever has one address has all of them. Keeps the latest {@value #ADDRESSES} addresses.
- * Thread-safe.
+ * Counts failed logins per client address with a leaky bucket. An address is throttled after {@value #MAX_FAILURES}
+ * failures, and one failure expires every three seconds. IPv6 addresses are grouped by /64 prefix, because one client
+ * typically controls a whole /64. Tracks the {@value #MAX_ADDRESSES} most recent addresses. Thread-safe.
  */
 final class FailedLogins {
 
-    static final int MOST = 20;
-    private static final int ADDRESSES = 10_000;
-    private static final long FORGIVEN_NANOS = 3_000_000_000L;
+    static final int MAX_FAILURES = 20;
+    private static final int MAX_ADDRESSES = 10_000;
+    private static final long DECAY_NANOS = 3_000_000_000L;
 
-    /** Until when the failures of an address are all forgiven. */
-    private final Map<String, Long> until = new LinkedHashMap<>() {
+    /** The time at which all failures of each address will have expired. */
+    private final Map<String, Long> expiryByNetwork = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-            return size() > ADDRESSES;
+            return size() > MAX_ADDRESSES;
         }
     };
 
-    /** Whether logins from an address must wait. */
-    synchronized boolean areTooMany(String address, long now) {
-        Long end = until.get(network(address));
-        return end != null && end - now > (MOST - 1) * FORGIVEN_NANOS;
+    /** Returns whether logins from the address must be delayed. */
+    synchronized boolean isThrottled(String address, long nowNanos) {
+        Long expiryNanos = expiryByNetwork.get(network(address));
+        return expiryNanos != null && expiryNanos - nowNanos > (MAX_FAILURES - 1) * DECAY_NANOS;
     }
 
-    /** Counts a password as wrong. */
-    synchronized void add(String address, long now) {
+    synchronized void recordFailure(String address, long nowNanos) {
         String network = network(address);
-        Long end = until.remove(network);
-        until.put(network, (end == null || end - now < 0 ? now : end) + FORGIVEN_NANOS);
+        Long expiryNanos = expiryByNetwork.remove(network);
+        expiryByNetwork.put(
+                network, (expiryNanos == null || expiryNanos - nowNanos < 0 ? nowNanos : expiryNanos) + DECAY_NANOS);
     }
 
-    /** A password that was counted has turned out right. */
-    synchronized void takeBack(String address) {
-        until.computeIfPresent(network(address), (network, end) -> end - FORGIVEN_NANOS);
+    /** Removes a failure that was recorded in advance for a password that proved correct. */
+    synchronized void undoFailure(String address) {
+        expiryByNetwork.computeIfPresent(network(address), (network, expiryNanos) -> expiryNanos - DECAY_NANOS);
     }
 
-    /** The host of an address with a port, or its network. */
+    /** Returns the tracking key for a host:port string: the IPv4 address or the IPv6 /64 prefix. */
     static String network(String address) {
         String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
         if (!host.startsWith("[")) {

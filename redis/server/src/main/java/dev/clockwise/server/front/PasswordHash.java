@@ -10,21 +10,20 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What a document keeps instead of a password, {@code pbkdf2-sha256:ITERATIONS:SALT:HASH}: PBKDF2 (RFC 8018) with
- * HMAC-SHA-256, a salt of 16 bytes and a hash of 32, both in base64. To check a password takes as long as to make its
- * hash: about a fifth of a second. Immutable.
+ * A password hash in the format {@code pbkdf2-sha256:ITERATIONS:SALT:HASH}: PBKDF2 (RFC 8018) with HMAC-SHA-256, a
+ * 16-byte salt and a 32-byte hash, both in Base64. Creating or verifying a hash takes about 200 ms. Immutable.
  */
 public final class PasswordHash {
 
-    /** So many iterations are made for a new hash. */
-    public static final int ITERATIONS = 600_000;
+    /** The iteration count for new hashes. */
+    public static final int DEFAULT_ITERATIONS = 600_000;
 
-    private static final int LEAST_ITERATIONS = 100_000;
-    private static final int MOST_ITERATIONS = 10_000_000;
+    private static final int MIN_ITERATIONS = 100_000;
+    private static final int MAX_ITERATIONS = 10_000_000;
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
-    private static final int LONGEST_PASSWORD = 1024;
-    private static final Pattern FORM =
+    private static final int MAX_PASSWORD_LENGTH = 1024;
+    private static final Pattern FORMAT =
             Pattern.compile("pbkdf2-sha256:([1-9][0-9]{0,8}):([A-Za-z0-9+/=]{24}):([A-Za-z0-9+/=]{44})");
 
     private final int iterations;
@@ -38,42 +37,41 @@ public final class PasswordHash {
     }
 
     /**
-     * The hash of a password, with a new salt.
+     * Hashes a password with a new random salt.
      *
-     * @throws IllegalArgumentException if the password is empty, longer than 1,024 characters, or has the character
-     *     U+0000
+     * @throws IllegalArgumentException if the password is empty, is longer than 1,024 characters, or contains U+0000
      */
     public static PasswordHash of(char[] password) {
-        return of(password, ITERATIONS);
+        return of(password, DEFAULT_ITERATIONS);
     }
 
     static PasswordHash of(char[] password, int iterations) {
-        if (password.length == 0 || password.length > LONGEST_PASSWORD) {
-            throw new IllegalArgumentException("a password must have from 1 to " + LONGEST_PASSWORD
-                    + " characters (was " + password.length + "): choose one of at least 16 at random");
+        if (password.length == 0 || password.length > MAX_PASSWORD_LENGTH) {
+            throw new IllegalArgumentException("a password must have 1 to " + MAX_PASSWORD_LENGTH + " characters (was "
+                    + password.length + "): use at least 16 random characters");
         }
-        if (hasZero(password)) {
-            throw new IllegalArgumentException(
-                    "a password must have no character U+0000 (has one): choose one of at least 16 at random");
+        if (containsNul(password)) {
+            throw new IllegalArgumentException("a password must not contain the character U+0000");
         }
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
-        return new PasswordHash(iterations, salt, derived(password, salt, iterations));
+        return new PasswordHash(iterations, salt, derive(password, salt, iterations));
     }
 
     /**
-     * A hash as it is written.
+     * Parses the text form of a hash.
      *
-     * @throws IllegalArgumentException if it is none; the message does not show it, for it may be a password
+     * @throws IllegalArgumentException if the text is invalid; the message omits it, because it may be a plaintext
+     *     password
      */
     public static PasswordHash parse(String text) {
-        Matcher parts = FORM.matcher(text);
+        Matcher parts = FORMAT.matcher(text);
         if (parts.matches()) {
             int iterations = Integer.parseInt(parts.group(1));
-            if (iterations < LEAST_ITERATIONS || iterations > MOST_ITERATIONS) {
-                throw new IllegalArgumentException(
-                        "the iterations of a password's hash must be from " + LEAST_ITERATIONS + " to "
-                                + MOST_ITERATIONS + " (was " + iterations + "): make it by clockwise password");
+            if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
+                throw new IllegalArgumentException("the iteration count of a password hash must be from "
+                        + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " (was " + iterations
+                        + "): generate the hash with clockwise password");
             }
             try {
                 byte[] salt = Base64.getDecoder().decode(parts.group(2));
@@ -82,25 +80,25 @@ public final class PasswordHash {
                     return new PasswordHash(iterations, salt, hash);
                 }
             } catch (IllegalArgumentException e) {
-                // No base64: reported below.
+                // Invalid Base64 is reported below.
             }
         }
         throw new IllegalArgumentException(
-                "a password must be given as its hash, pbkdf2-sha256:ITERATIONS:SALT:HASH (what it"
-                        + " was is not shown): make it by clockwise password");
+                "a password must be given as a hash, pbkdf2-sha256:ITERATIONS:SALT:HASH (value not"
+                        + " shown): generate it with clockwise password");
     }
 
-    /** Whether this is the hash of that password. Takes the same time for any. */
+    /** Returns whether the password matches. Takes the same time for any input. */
     boolean matches(char[] password) {
-        boolean sane = password.length > 0 && password.length <= LONGEST_PASSWORD && !hasZero(password);
-        byte[] derived = derived(sane ? password : new char[] {0}, salt, iterations);
-        return MessageDigest.isEqual(derived, hash) && sane;
+        boolean valid = password.length > 0 && password.length <= MAX_PASSWORD_LENGTH && !containsNul(password);
+        byte[] derived = derive(valid ? password : new char[] {0}, salt, iterations);
+        return MessageDigest.isEqual(derived, hash) && valid;
     }
 
-    /** HMAC, and so PBKDF2, takes zeros behind a password for nothing: with them it would be the same password. */
-    private static boolean hasZero(char[] password) {
-        for (char each : password) {
-            if (each == 0) {
+    /** NUL is not allowed because HMAC pads its key with zeros, so trailing NULs would not change the hash. */
+    private static boolean containsNul(char[] password) {
+        for (char c : password) {
+            if (c == 0) {
                 return true;
             }
         }
@@ -111,7 +109,7 @@ public final class PasswordHash {
         return iterations;
     }
 
-    /** The hash as {@link #parse} reads it. */
+    /** Returns the text form accepted by {@link #parse}. */
     public String text() {
         Base64.Encoder base64 = Base64.getEncoder();
         return "pbkdf2-sha256:" + iterations + ":" + base64.encodeToString(salt) + ":" + base64.encodeToString(hash);
@@ -123,14 +121,14 @@ public final class PasswordHash {
         return "a password's hash";
     }
 
-    private static byte[] derived(char[] password, byte[] salt, int iterations) {
+    private static byte[] derive(char[] password, byte[] salt, int iterations) {
         PBEKeySpec key = new PBEKeySpec(password, salt, iterations, 8 * HASH_BYTES);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(key)
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has PBKDF2WithHmacSHA256", e);
+            throw new IllegalStateException("PBKDF2WithHmacSHA256 is not available", e);
         } finally {
             key.clearPassword();
         }

@@ -19,9 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A certificate with its chain, and the private key of it. Netty's own reader of PEM knows no Ed25519.
+ * A certificate chain and its private key, parsed from PEM. Used instead of Netty's PEM reader, which does not support
+ * Ed25519.
  *
- * @param chain the certificate, and those that vouch for it
+ * @param chain the leaf certificate, followed by its issuers
  */
 public record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
@@ -29,67 +30,67 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA", "Ed25519", "Ed25519");
-    private static final String NO_PAIR =
-            "the key is not that of the certificate: give both of the same pair, the server's certificate first";
+    private static final String KEY_MISMATCH =
+            "the private key does not match the certificate: use a matching pair, with the leaf certificate first";
 
     /**
-     * Reads PEM.
+     * Parses a PEM certificate chain and key.
      *
-     * @throws IllegalArgumentException if it is none, or the key is not that of the certificate; nothing of the key is
-     *     shown
+     * @throws IllegalArgumentException if either is invalid or they do not match; the message never includes key
+     *     material
      */
     public static PemPair parse(byte[] certificate, byte[] key) {
         List<X509Certificate> chain = new ArrayList<>();
         try {
-            for (Certificate each : CertificateFactory.getInstance("X.509")
+            for (Certificate entry : CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(certificate))) {
-                chain.add((X509Certificate) each);
+                chain.add((X509Certificate) entry);
             }
         } catch (CertificateException e) {
             throw new IllegalArgumentException(
-                    "the certificate cannot be read: give it in PEM, its chain behind it", e);
+                    "the certificate is invalid: provide it in PEM format, followed by its chain", e);
         }
         if (chain.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the certificate's file holds none: give it in PEM, its chain behind it");
+                    "the certificate file contains no certificate: provide one in PEM format, followed"
+                            + " by its chain");
         }
-        Matcher found = KEY.matcher(new String(key, StandardCharsets.US_ASCII));
-        if (!found.find()) {
+        Matcher matcher = KEY.matcher(new String(key, StandardCharsets.US_ASCII));
+        if (!matcher.find()) {
             throw new IllegalArgumentException(
-                    "the key's file holds no unencrypted key in PKCS #8 (-----BEGIN PRIVATE KEY-----):"
-                            + " make one of it by openssl pkcs8 -topk8 -nocrypt");
+                    "the key file contains no unencrypted PKCS #8 key (-----BEGIN PRIVATE KEY-----):"
+                            + " convert it with openssl pkcs8 -topk8 -nocrypt");
         }
-        return of(chain, found.group(1).replaceAll("\\s", ""));
+        return of(chain, matcher.group(1).replaceAll("\\s", ""));
     }
 
     private static PemPair of(List<X509Certificate> chain, String base64) {
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
         String signature = SIGNATURES.get(algorithm);
         if (signature == null) {
-            throw new IllegalArgumentException(
-                    "the key must be of RSA, EC or Ed25519 (was " + algorithm + "): make such a pair");
+            throw new IllegalArgumentException("the key type must be RSA, EC or Ed25519 (was " + algorithm + ")");
         }
         try {
             PrivateKey key = KeyFactory.getInstance(algorithm)
                     .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(base64)));
-            if (!fits(signature, key, chain.get(0))) {
-                throw new IllegalArgumentException(NO_PAIR);
+            if (!keyMatches(signature, key, chain.get(0))) {
+                throw new IllegalArgumentException(KEY_MISMATCH);
             }
             return new PemPair(List.copyOf(chain), key);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(NO_PAIR, e);
+            throw new IllegalArgumentException(KEY_MISMATCH, e);
         }
     }
 
-    private static boolean fits(String algorithm, PrivateKey key, X509Certificate certificate)
+    private static boolean keyMatches(String algorithm, PrivateKey key, X509Certificate certificate)
             throws GeneralSecurityException {
-        byte[] any = {1, 2, 3};
+        byte[] testData = {1, 2, 3};
         Signature signature = Signature.getInstance(algorithm);
         signature.initSign(key);
-        signature.update(any);
+        signature.update(testData);
         byte[] signed = signature.sign();
         signature.initVerify(certificate.getPublicKey());
-        signature.update(any);
+        signature.update(testData);
         return signature.verify(signed);
     }
 }

@@ -4,23 +4,23 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/** A network by its first address and the length of its prefix, as in {@code 10.0.0.0/8}. Immutable. */
+/** An IP network in CIDR notation, such as {@code 10.0.0.0/8}. Immutable. */
 public final class Subnet {
 
     private final String text;
     private final byte[] network;
-    private final int prefix;
+    private final int prefixLength;
 
-    private Subnet(String text, byte[] network, int prefix) {
+    private Subnet(String text, byte[] network, int prefixLength) {
         this.text = text;
         this.network = network;
-        this.prefix = prefix;
+        this.prefixLength = prefixLength;
     }
 
     /**
-     * A network, or a single address, of IPv4 or IPv6.
+     * Parses an IPv4 or IPv6 network or single address.
      *
-     * @throws IllegalArgumentException if it is neither, or the address has bits behind the prefix
+     * @throws IllegalArgumentException if the text is malformed or has host bits set
      */
     public static Subnet parse(String text) {
         int slash = text.indexOf('/');
@@ -32,36 +32,36 @@ public final class Subnet {
         if (!length.matches("0|[1-9][0-9]{0,2}") || Integer.parseInt(length) > 8 * network.length) {
             throw malformed(text);
         }
-        int prefix = Integer.parseInt(length);
-        byte[] first = masked(network, prefix);
+        int prefixLength = Integer.parseInt(length);
+        byte[] first = masked(network, prefixLength);
         if (!Arrays.equals(first, network)) {
-            throw new IllegalArgumentException("a network must begin at its first address (was " + text + "): write "
-                    + NetUtil.bytesToIpAddress(first) + "/" + prefix);
+            throw new IllegalArgumentException("a network must not have host bits set (was " + text + "): write "
+                    + NetUtil.bytesToIpAddress(first) + "/" + prefixLength);
         }
-        return new Subnet(text, network, prefix);
+        return new Subnet(text, network, prefixLength);
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("a network must be an address and the length of its prefix (was " + text
-                + "): write it as 10.0.0.0/8 or fd00::/8");
+        return new IllegalArgumentException(
+                "a network must be in CIDR notation (was " + text + "): write it as 10.0.0.0/8 or fd00::/8");
     }
 
-    /** Whether an address lies in it. */
+    /** Returns whether the address is in this network. */
     public boolean contains(InetAddress address) {
         byte[] bytes = address.getAddress();
-        return bytes.length == network.length && Arrays.equals(masked(bytes, prefix), network);
+        return bytes.length == network.length && Arrays.equals(masked(bytes, prefixLength), network);
     }
 
-    private static byte[] masked(byte[] address, int prefix) {
+    private static byte[] masked(byte[] address, int prefixLength) {
         byte[] masked = new byte[address.length];
         for (int i = 0; i < address.length; i++) {
-            int bits = Math.max(0, Math.min(8, prefix - 8 * i));
+            int bits = Math.max(0, Math.min(8, prefixLength - 8 * i));
             masked[i] = (byte) (address[i] & (0xff << (8 - bits)));
         }
         return masked;
     }
 
-    /** The network as it was written. */
+    /** Returns the original text. */
     @Override
     public String toString() {
         return text;

@@ -9,49 +9,49 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks at all clients of an event loop from time to time: one timer for all of them, and none while there are none.
- * Used in that loop.
+ * Periodically checks the timeouts of all clients on one event loop, using a single timer that runs only while there
+ * are clients. Confined to that event loop.
  */
 final class TimeoutSweep {
 
-    private static final long SHORTEST_NANOS = 10_000_000;
-    private static final long LONGEST_NANOS = 1_000_000_000;
+    private static final long MIN_PERIOD_NANOS = 10_000_000;
+    private static final long MAX_PERIOD_NANOS = 1_000_000_000;
 
     private final EventLoop loop;
     private final long periodNanos;
-    private final Set<ClientGuard> guards = new LinkedHashSet<>();
+    private final Set<ClientTimeoutHandler> handlers = new LinkedHashSet<>();
     private boolean running;
 
-    /** A sweep that notices a timeout within a quarter of this time, or a second. */
-    TimeoutSweep(EventLoop loop, Duration shortest) {
+    /** Creates a sweep whose period is a quarter of the shortest timeout, clamped to between 10 ms and one second. */
+    TimeoutSweep(EventLoop loop, Duration shortestTimeout) {
         this.loop = loop;
-        this.periodNanos = Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, shortest.toNanos() / 4));
+        this.periodNanos = Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, shortestTimeout.toNanos() / 4));
     }
 
-    void add(ClientGuard guard) {
-        guards.add(guard);
+    void add(ClientTimeoutHandler handler) {
+        handlers.add(handler);
         if (!running) {
             running = true;
-            next();
+            scheduleNext();
         }
     }
 
-    void remove(ClientGuard guard) {
-        guards.remove(guard);
+    void remove(ClientTimeoutHandler handler) {
+        handlers.remove(handler);
     }
 
-    private void next() {
+    private void scheduleNext() {
         Future<?> unused = loop.schedule(this::sweep, periodNanos, TimeUnit.NANOSECONDS);
     }
 
     private void sweep() {
         long now = System.nanoTime();
-        for (ClientGuard guard : guards.toArray(new ClientGuard[0])) {
-            BackgroundTasks.runGuarded(() -> guard.look(now));
+        for (ClientTimeoutHandler handler : handlers.toArray(new ClientTimeoutHandler[0])) {
+            BackgroundTasks.runGuarded(() -> handler.checkTimeouts(now));
         }
-        running = !guards.isEmpty();
+        running = !handlers.isEmpty();
         if (running) {
-            next();
+            scheduleNext();
         }
     }
 }

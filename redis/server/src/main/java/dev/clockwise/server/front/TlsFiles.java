@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS 1.2 and 1.3 by a certificate with its chain and the key of it, both in PEM, the key unencrypted in PKCS #8. When the
- * files change they are read again for connections that come; what was good stays until both fit together. Thread-safe.
+ * A server TLS context (TLS 1.2 and 1.3) loaded from a PEM certificate chain and an unencrypted PKCS #8 key. Changed
+ * files are reloaded and apply to new connections. The previous context stays in use until the new certificate and key
+ * match. Thread-safe.
  */
 public final class TlsFiles {
 
@@ -25,29 +26,29 @@ public final class TlsFiles {
 
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
-    private static final int LARGEST = 1 << 20;
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final Path certificate;
     private final Path key;
-    private byte[] certificateRead;
-    private byte[] keyRead;
+    private byte[] lastCertificateBytes;
+    private byte[] lastKeyBytes;
     private volatile SslContext context;
 
-    /** Why the files could not be read or used when they were last looked at; empty where nothing is new to be reported. */
-    private String wrong = "";
+    /** The last reload error, kept to avoid logging it repeatedly; empty if there was none. */
+    private String lastError = "";
 
     private TlsFiles(Path certificate, Path key) throws IOException {
         this.certificate = certificate;
         this.key = key;
-        certificateRead = bytes(certificate);
-        keyRead = bytes(key);
-        context = context(certificateRead, keyRead);
+        lastCertificateBytes = readFile(certificate);
+        lastKeyBytes = readFile(key);
+        context = buildContext(lastCertificateBytes, lastKeyBytes);
     }
 
     /**
-     * TLS by these files.
+     * Loads the certificate and key.
      *
-     * @throws IOException if one cannot be read, or they are no pair; reported in one line
+     * @throws IOException if a file cannot be read or the key does not match the certificate
      */
     public static TlsFiles open(Path certificate, Path key) throws IOException {
         return new TlsFiles(certificate, key);
@@ -58,65 +59,66 @@ public final class TlsFiles {
         var unused = BackgroundTasks.repeat(executor, REFRESH_INTERVAL, this::refresh);
     }
 
-    /** Reads the files again if they have changed. Blocks; what is wrong is logged once, and what was good stays. */
+    /**
+     * Reloads the files if they have changed. On failure, logs the error once and keeps the previous context. Performs
+     * blocking I/O.
+     */
     public synchronized void refresh() {
         try {
-            byte[] certificateNow = bytes(certificate);
-            byte[] keyNow = bytes(key);
-            if (Arrays.equals(certificateNow, certificateRead) && Arrays.equals(keyNow, keyRead)) {
-                wrong = "";
+            byte[] certificateBytes = readFile(certificate);
+            byte[] keyBytes = readFile(key);
+            if (Arrays.equals(certificateBytes, lastCertificateBytes) && Arrays.equals(keyBytes, lastKeyBytes)) {
+                lastError = "";
                 return;
             }
-            certificateRead = certificateNow;
-            keyRead = keyNow;
-            context = context(certificateNow, keyNow);
-            wrong = "";
-            LOG.info("TLS goes on with the new certificate in {}", certificate);
+            lastCertificateBytes = certificateBytes;
+            lastKeyBytes = keyBytes;
+            context = buildContext(certificateBytes, keyBytes);
+            lastError = "";
+            LOG.info("reloaded the TLS certificate from {}", certificate);
         } catch (IOException e) {
             String problem = String.valueOf(e.getMessage());
-            if (!problem.equals(wrong)) {
-                wrong = problem;
-                LOG.error("TLS goes on with the certificate from before: {}", problem);
+            if (!problem.equals(lastError)) {
+                lastError = problem;
+                LOG.error("TLS reload failed, keeping the previous certificate: {}", problem);
             }
         }
     }
 
-    /** What speaks TLS with a client that has just come. */
-    public SslHandler handler(ByteBufAllocator allocator, Duration handshake) {
+    /** Creates the TLS handler for a new client connection. */
+    public SslHandler newHandler(ByteBufAllocator allocator, Duration handshakeTimeout) {
         SslHandler handler = context.newHandler(allocator);
-        handler.setHandshakeTimeoutMillis(handshake.toMillis());
+        handler.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
         return handler;
     }
 
-    private SslContext context(byte[] certificateNow, byte[] keyNow) throws IOException {
+    private SslContext buildContext(byte[] certificateBytes, byte[] keyBytes) throws IOException {
         try {
-            PemPair pair = PemPair.parse(certificateNow, keyNow);
+            PemPair pair = PemPair.parse(certificateBytes, keyBytes);
             return SslContextBuilder.forServer(pair.key(), pair.chain())
                     .sslProvider(SslProvider.JDK)
                     .protocols("TLSv1.3", "TLSv1.2")
                     .build();
         } catch (IllegalArgumentException e) {
-            throw new IOException("TLS cannot be set up by " + certificate + " and " + key + ": " + e.getMessage(), e);
+            throw new IOException("cannot set up TLS with " + certificate + " and " + key + ": " + e.getMessage(), e);
         }
     }
 
-    /** The names of the files. */
+    /** Returns the two file paths. */
     @Override
     public String toString() {
         return certificate + " and " + key;
     }
 
-    private static byte[] bytes(Path file) throws IOException {
+    private static byte[] readFile(Path file) throws IOException {
         try {
-            if (Files.size(file) > LARGEST) {
-                throw new IOException(file + " must be at most " + LARGEST + " bytes: name a file in PEM");
+            if (Files.size(file) > MAX_FILE_BYTES) {
+                throw new IOException(file + " must be at most " + MAX_FILE_BYTES + " bytes: specify a PEM file");
             }
             return Files.readAllBytes(file);
         } catch (IOException e) {
             throw new IOException(
-                    file + " cannot be read (" + e.getClass().getSimpleName()
-                            + "): name a file in PEM that this user may read",
-                    e);
+                    file + " cannot be read (" + e.getClass().getSimpleName() + "): specify a readable PEM file", e);
         }
     }
 }

@@ -1,9 +1,9 @@
 package dev.clockwise.server.front;
 
 /**
- * Who may log in.
+ * A user who may authenticate to the router.
  *
- * @param name the user's name; {@code default} is the one of clients that give a password only
- * @param password the hash of the password
+ * @param name the user name; {@code default} applies to clients that send only a password
+ * @param password the password hash
  */
 public record User(String name, PasswordHash password) {}

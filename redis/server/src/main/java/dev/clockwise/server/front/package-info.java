@@ -1,8 +1,8 @@
 /**
- * Who may connect, and how much each client may ask. Begin at {@code ClientAcceptor}: it checks the network ({@code Subnet}),
- * adds TLS ({@code TlsFiles}) and gives the client to the router. {@code ClientGuard} holds one client to its
- * {@code ClientLimits}; {@code TimeoutSweep} looks at the timeouts of all. {@code PasswordUsers} checks logins, and
- * {@code FailedLogins} slows down guessing. {@code Refusals} counts who was turned away.
+ * Client admission, authentication and limits. {@code ClientFilter} checks the source network and connection limits,
+ * and {@code ClientAcceptor} sets up TLS and connects the client to the router. {@code ClientTimeoutHandler} enforces
+ * the timeouts in {@code ClientLimits}. {@code PasswordAuthenticator} verifies logins, {@code FailedLogins} throttles
+ * password guessing, and {@code RejectionCounters} counts rejected clients.
  */
 @NullMarked
 package dev.clockwise.server.front;

@@ -6,39 +6,41 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The share of the key space that one router can serve, and the causes of the rest. Immutable.
+ * The share of the key space that one router can serve, and why the remainder is unavailable. Immutable.
  *
- * @param method how the shares were determined
- * @param problems the worst first; a key that fails is counted in exactly one
+ * @param method how the shares were computed
+ * @param problems the problems, worst first; each unavailable key is attributed to exactly one
  */
-public record Health(String method, List<Problem> problems) {
+public record Health(String method, List<HealthProblem> problems) {
 
-    /** Hides the rounding errors of sums, so that a total outage is exactly 0. */
+    /** Shares are rounded to remove floating-point error, so that a total outage is exactly 0. */
     private static final double PRECISION = 1e9;
 
     /** Returns the share of the key space that can be read, from 0 to 1. */
     public double readable() {
-        return round(1 - problems.stream().mapToDouble(Problem::unreadable).sum());
+        return round(
+                1 - problems.stream().mapToDouble(HealthProblem::unreadable).sum());
     }
 
     /** Returns the share of the key space that can be written, from 0 to 1. */
     public double writable() {
-        return round(1 - problems.stream().mapToDouble(Problem::unwritable).sum());
+        return round(
+                1 - problems.stream().mapToDouble(HealthProblem::unwritable).sum());
     }
 
     /** Returns the problems with this cause. */
-    public List<Problem> problems(HealthCause cause) {
+    public List<HealthProblem> problems(HealthCause cause) {
         return problems.stream().filter(problem -> problem.cause() == cause).toList();
     }
 
-    /** Returns the sum of a share over the problems with this cause. */
-    public double share(HealthCause cause, ToDoubleFunction<Problem> share) {
+    /** Sums the given share over all problems with this cause. */
+    public double share(HealthCause cause, ToDoubleFunction<HealthProblem> share) {
         return round(problems(cause).stream().mapToDouble(share).sum());
     }
 
     /** Returns the share of the keys of a replicated topology that have no reachable in-sync copy. */
-    public double withoutCopy() {
-        return share(HealthCause.NO_IN_SYNC_COPY, Problem::unreadable);
+    public double shareWithoutInSyncCopy() {
+        return share(HealthCause.NO_IN_SYNC_COPY, HealthProblem::unreadable);
     }
 
     /** Returns {@code healthy}, {@code degraded}, or {@code unavailable} if no key can be read. */
@@ -46,7 +48,7 @@ public record Health(String method, List<Problem> problems) {
         return problems.isEmpty() ? "healthy" : readable() > 0 ? "degraded" : "unavailable";
     }
 
-    /** Writes this as fields of the open object. */
+    /** Writes the health into the current JSON object. */
     public void write(Json json) {
         json.text("state", state())
                 .number("readableShare", readable())

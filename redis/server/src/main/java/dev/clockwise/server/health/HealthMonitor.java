@@ -25,10 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a router's {@link Health} from its routing table, its connections and its discovery. Thread-safe. */
+/** Computes a router's {@link Health} from its routing table, node connections and topology source. Thread-safe. */
 public final class HealthMonitor {
 
-    /** Routing the generated keys is costly, so a result is reused for this long while its inputs are unchanged. */
+    /** Routing the sample keys is expensive, so a result is reused for this long if its inputs are unchanged. */
     private static final long MAX_CACHE_AGE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final RedisRouter router;
@@ -39,11 +39,11 @@ public final class HealthMonitor {
     private @Nullable Future<?> probeTimer;
     private @Nullable Cached cached;
 
-    private record Inputs(RoutingTable table, Map<String, NodeFault> faults, List<Problem> known) {}
+    private record Inputs(RoutingTable table, Map<String, NodeFault> faults, List<HealthProblem> knownProblems) {}
 
     private record Cached(Inputs inputs, Health health, long nanoTime) {}
 
-    /** Creates a monitor. {@code shares} returns the share that each node of a table owns. */
+    /** Creates a monitor. {@code shares} computes the node shares of a routing table. */
     public HealthMonitor(RedisRouter router, TopologySource source, Function<RoutingTable, Balance> shares) {
         this.router = router;
         this.source = source;
@@ -52,86 +52,87 @@ public final class HealthMonitor {
         this.probe = new WriteProbe(loop);
     }
 
-    /** Starts to probe the nodes with the period of the health checks, unless those are off. */
+    /** Starts probing the nodes at the health check interval, unless health checks are disabled. */
     public synchronized void start() {
         Duration period = loop.options().checks().period();
         if (period != null) {
-            probeTimer = BackgroundTasks.repeat(loop.loop(), period, probe::probeAll);
+            probeTimer = BackgroundTasks.repeat(loop.eventLoop(), period, probe::probeAll);
         }
     }
 
     /** Stops the probes, and closes their connections. */
     public synchronized void stop() {
-        if (probeTimer != null && !loop.loop().isShuttingDown()) {
+        if (probeTimer != null && !loop.eventLoop().isShuttingDown()) {
             probeTimer.cancel(false);
-            loop.loop().execute(() -> probe.keepOnly(Set.of()));
+            loop.eventLoop().execute(() -> probe.keepOnly(Set.of()));
         }
     }
 
-    /** Returns the current health. It waits for no node and no event loop. */
+    /** Returns the current health without blocking on any node or event loop. */
     public synchronized Health health() {
         RoutingTable table = router.fleet().table();
         Map<String, NodeFault> faults = new HashMap<>();
-        List<Problem> known = new ArrayList<>();
+        List<HealthProblem> knownProblems = new ArrayList<>();
         for (Node node : table.active()) {
             String failure = loop.connectFailure(node);
-            // Under replication, one refused connection takes the node out of the routing table.
+            // Not with replication, where a single refused connection already takes the node out of routing.
             if (failure != null && table.membership() == null && probe.isPartlyConnected(node)) {
-                known.add(new Problem(
-                        HealthCause.NODE_REFUSES,
-                        node,
-                        "it serves only connections that are open already: " + failure));
+                knownProblems.add(new HealthProblem(
+                        HealthCause.NODE_REFUSES, node, "existing connections work, but new ones fail: " + failure));
                 failure = null;
             }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);
             if (fault != null) {
                 faults.put(node.id(), fault);
             } else if (table.isOut(node)) {
-                known.add(new Problem(HealthCause.NODE_DOWN, node, "it has not passed its health checks"));
+                knownProblems.add(
+                        new HealthProblem(HealthCause.NODE_DOWN, node, "the node has not passed its health checks"));
             }
-            addSentinelProblems(node, known);
+            addSentinelProblems(node, knownProblems);
         }
-        addTopologyProblems(table, known);
-        Inputs inputs = new Inputs(table, faults, known);
+        addTopologyProblems(table, knownProblems);
+        Inputs inputs = new Inputs(table, faults, knownProblems);
         if (cached == null
                 || !cached.inputs().equals(inputs)
                 || loop.nanoTime() - cached.nanoTime() > MAX_CACHE_AGE_NANOS) {
-            Health health = new ImpactCalculator(router, table, faults, known).calculate(() -> shares.apply(table));
+            Health health =
+                    new ImpactCalculator(router, table, faults, knownProblems).calculate(() -> shares.apply(table));
             cached = new Cached(inputs, health, loop.nanoTime());
         }
         return cached.health();
     }
 
-    private void addSentinelProblems(Node node, List<Problem> problems) {
+    private void addSentinelProblems(Node node, List<HealthProblem> problems) {
         SentinelStatus status = loop.sentinelStatus(node);
         if (!status.unreachable().isEmpty()) {
-            problems.add(new Problem(HealthCause.SENTINEL_UNREACHABLE, node, String.join("; ", status.unreachable())));
+            problems.add(
+                    new HealthProblem(HealthCause.SENTINEL_UNREACHABLE, node, String.join("; ", status.unreachable())));
         }
         if (status.disagreement() != null) {
-            problems.add(new Problem(HealthCause.SENTINEL_DISAGREEMENT, node, status.disagreement()));
+            problems.add(new HealthProblem(HealthCause.SENTINEL_DISAGREEMENT, node, status.disagreement()));
         }
     }
 
-    private void addTopologyProblems(RoutingTable table, List<Problem> problems) {
+    private void addTopologyProblems(RoutingTable table, List<HealthProblem> problems) {
         Stream.of(router.fleet().storeAway(), router.fleet().refusal())
                 .filter(Objects::nonNull)
-                .forEach(reason -> problems.add(new Problem(HealthCause.STALE_TOPOLOGY, Node.NONE, reason)));
+                .forEach(reason -> problems.add(new HealthProblem(HealthCause.STALE_TOPOLOGY, Node.NONE, reason)));
         for (Member member :
                 table.revision().replication().map(Replication::notInSync).orElse(List.of())) {
-            problems.add(new Problem(
+            problems.add(new HealthProblem(
                     HealthCause.REPLICA_OUT_OF_SYNC,
                     Node.of(member.id()),
                     Objects.requireNonNullElse(
                             router.replication().problem(),
-                            "it is " + member.state().word())));
+                            "the node is " + member.state().word())));
         }
         if (source instanceof ClusterSource cluster) {
             cluster.foreignSeeds()
-                    .forEach(seed -> problems.add(
-                            new Problem(HealthCause.FOREIGN_SEED, Node.of(seed), "it belongs to another cluster")));
+                    .forEach(seed -> problems.add(new HealthProblem(
+                            HealthCause.FOREIGN_SEED, Node.of(seed), "the seed belongs to another cluster")));
             cluster.view().members().stream()
                     .filter(member -> member.slots().isEmpty() && (member.hasFailed() || !member.hasAddress()))
-                    .forEach(member -> problems.add(new Problem(
+                    .forEach(member -> problems.add(new HealthProblem(
                             HealthCause.REPLICA_OUT_OF_SYNC,
                             Node.of(member.server()),
                             "the cluster cannot reach node " + member.id())));

@@ -13,8 +13,8 @@ import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Route;
 import dev.clockwise.topology.document.KeyShares;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.RespConversions;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes each unavailable part of the key space to one problem. While owners serve their keys, it adds up the shares of
- * the faulty nodes. Otherwise it routes generated keys through the router's own key policy. Used once.
+ * Attributes each unavailable part of the key space to one problem. If keys are simply routed to their owners, it sums
+ * the shares of the faulty nodes. With rerouting, degraded replication or a stuck move, it routes sample keys through
+ * the router's key policy instead. Each instance performs one calculation.
  */
 final class ImpactCalculator {
 
@@ -32,32 +33,36 @@ final class ImpactCalculator {
     private final RoutingTable table;
     private final Map<String, NodeFault> faults;
     private final ReplicaSet replicas = new ReplicaSet();
-    private final Map<Subject, Problem> problems = new LinkedHashMap<>();
+    private final Map<ProblemKey, HealthProblem> problems = new LinkedHashMap<>();
 
-    private record Subject(HealthCause cause, String nodeId) {}
+    private record ProblemKey(HealthCause cause, String nodeId) {}
 
-    /** {@code faults} are by node id. {@code known} problems are reported even if they affect no key. */
-    ImpactCalculator(RedisRouter router, RoutingTable table, Map<String, NodeFault> faults, List<Problem> known) {
+    /**
+     * Creates a calculator. {@code faults} is keyed by node id, and {@code knownProblems} are reported even if they
+     * affect no keys.
+     */
+    ImpactCalculator(
+            RedisRouter router, RoutingTable table, Map<String, NodeFault> faults, List<HealthProblem> knownProblems) {
         this.router = router;
         this.table = table;
         this.faults = faults;
         table.active().forEach(node -> add(problemAt(node, false), 0, 0));
-        known.forEach(problem -> add(problem, 0, 0));
+        knownProblems.forEach(problem -> add(problem, 0, 0));
     }
 
     Health calculate(Supplier<Balance> shares) {
         Membership membership = table.membership();
         Method method = Method.EXACT;
         if (table.active().isEmpty()) {
-            add(new Problem(HealthCause.NO_OWNER, Node.NONE, "no node has a weight above 0"), 1, 1);
+            add(new HealthProblem(HealthCause.NO_OWNER, Node.NONE, "no node has a weight above 0"), 1, 1);
         } else if (table.isCluster()) {
             addSlots();
         } else if (table.isRerouting()
                 || table.isOverdue()
-                || (membership != null && !(membership.isCalm() && faults.isEmpty()))) {
+                || (membership != null && !(membership.isHealthy() && faults.isEmpty()))) {
             method = Method.COUNTED;
             for (int i = 0; i < KeyShares.SAMPLE; i++) {
-                addKey(Words.word("key:" + i), 1.0 / KeyShares.SAMPLE);
+                addKey(RespConversions.toArgument("key:" + i), 1.0 / KeyShares.SAMPLE);
             }
         } else if (!faults.isEmpty()) {
             Balance balance = shares.get();
@@ -68,8 +73,8 @@ final class ImpactCalculator {
         return new Health(
                 method.toString(),
                 problems.values().stream()
-                        .sorted(Comparator.comparingDouble(Problem::unreadable)
-                                .thenComparingDouble(Problem::unwritable)
+                        .sorted(Comparator.comparingDouble(HealthProblem::unreadable)
+                                .thenComparingDouble(HealthProblem::unwritable)
                                 .reversed())
                         .toList());
     }
@@ -83,10 +88,10 @@ final class ImpactCalculator {
         if (unassigned > 0) {
             double share = (double) unassigned / ClusterView.SLOTS;
             add(
-                    new Problem(
+                    new HealthProblem(
                             HealthCause.UNCOVERED_SLOTS,
                             Node.NONE,
-                            "no node owns " + Wording.plural(unassigned, "slot")),
+                            "no node owns " + Formatting.plural(unassigned, "slot")),
                     share,
                     share);
         }
@@ -99,36 +104,36 @@ final class ImpactCalculator {
 
     private void addKey(byte[] key, double share) {
         Node owner = table.placement().owner(key);
-        Problem read = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
+        HealthProblem read = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
         if (read != null) {
             add(read, share, share);
             return;
         }
         Route route = router.policy().route(table, owner, key, KeyPolicy.Use.WRITE);
-        Problem write = problemOf(route, false);
+        HealthProblem write = problemOf(route, false);
         Membership membership = table.membership();
         if (membership != null) {
             write = write == null ? problemAtReplicas(membership, key, false) : write;
             if (router.fleet().options().replication().reads() == ReplicationOptions.Reads.QUORUM) {
-                read = problemOf(route, true); // a quorum read takes the route of a write
+                read = problemOf(route, true); // quorum reads are routed like writes
                 add(read == null ? problemAtReplicas(membership, key, true) : read, share, 0);
             }
         }
         add(write, 0, share);
     }
 
-    private @Nullable Problem problemAtReplicas(Membership membership, byte[] key, boolean isRead) {
+    private @Nullable HealthProblem problemAtReplicas(Membership membership, byte[] key, boolean isRead) {
         replicas.load(membership, key);
-        Problem problem = null;
+        HealthProblem problem = null;
         for (int i = 0; i < replicas.size() && problem == null; i++) {
-            problem = replicas.holder(i).takesWrites()
+            problem = replicas.holder(i).receivesWrites()
                     ? problemAt(replicas.holder(i).node(), isRead)
                     : null;
         }
         return problem;
     }
 
-    private @Nullable Problem problemOf(Route route, boolean isRead) {
+    private @Nullable HealthProblem problemOf(Route route, boolean isRead) {
         if (route instanceof Route.To to) {
             return problemAt(to.node(), isRead);
         }
@@ -136,21 +141,21 @@ final class ImpactCalculator {
         if (refused == null) {
             return null;
         }
-        Problem atNode = problemAt(refused.node(), true);
-        return atNode != null ? atNode : new Problem(refused.cause(), refused.node(), refused.error());
+        HealthProblem atNode = problemAt(refused.node(), true);
+        return atNode != null ? atNode : new HealthProblem(refused.cause(), refused.node(), refused.error());
     }
 
-    private @Nullable Problem problemAt(Node node, boolean isRead) {
+    private @Nullable HealthProblem problemAt(Node node, boolean isRead) {
         NodeFault fault = node.isNone() ? null : faults.get(node.id());
         return fault == null || (isRead && !fault.failsReads())
                 ? null
-                : new Problem(fault.cause(), node, fault.detail());
+                : new HealthProblem(fault.cause(), node, fault.detail());
     }
 
-    private void add(@Nullable Problem problem, double unreadable, double unwritable) {
+    private void add(@Nullable HealthProblem problem, double unreadable, double unwritable) {
         if (problem != null) {
             problems.merge(
-                    new Subject(problem.cause(), problem.node().id()),
+                    new ProblemKey(problem.cause(), problem.node().id()),
                     problem.withShares(unreadable, unwritable),
                     (first, next) ->
                             first.withShares(first.unreadable() + unreadable, first.unwritable() + unwritable));

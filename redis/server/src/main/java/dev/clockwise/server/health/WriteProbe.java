@@ -3,14 +3,14 @@ package dev.clockwise.server.health;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.router.cluster.routing.SlotPlanner;
+import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,9 +25,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes that accept connections but refuse commands, which {@code PING} does not show. It sends {@code SETRANGE} with
- * an empty value: a server checks that as a write, but creates and changes nothing. Each node has a dedicated connection, so
- * a paused write delays no client. Used in the control loop, except where noted.
+ * Detects nodes that accept connections but reject writes, which {@code PING} does not reveal. The probe is
+ * {@code SETRANGE} with an empty value, which Redis validates as a write but which changes nothing. Each node has a
+ * dedicated connection, so a blocked probe cannot delay clients. Confined to the router's control event loop unless
+ * noted.
  */
 final class WriteProbe {
 
@@ -43,26 +44,32 @@ final class WriteProbe {
         this.loop = loop;
     }
 
-    /** Holds a key for each slot of a Redis Cluster, because a node redirects other keys before it checks a write. */
+    /**
+     * A probe key for each Redis Cluster slot. The key must belong to the node, or it is redirected before the write is
+     * validated.
+     */
     private static final class SlotKeys {
         static final int[] SUFFIXES = new int[ClusterView.SLOTS];
 
         static {
             for (int suffix = 1, found = 0; found < SUFFIXES.length; suffix++) {
-                int slot = SlotPlanner.slot(Words.word(KEY_PREFIX + suffix));
+                int slot = ClusterPlanner.slot(RespConversions.toArgument(KEY_PREFIX + suffix));
                 found += SUFFIXES[slot] == 0 ? 1 : 0;
                 SUFFIXES[slot] = suffix;
             }
         }
     }
 
-    /** Returns what the last probe of a node has found; null if nothing. Thread-safe. */
+    /** Returns the fault found by the node's last probe, or null. Thread-safe. */
     @Nullable
     NodeFault faultOf(Node node) {
         return faults.get(Endpoint.of(node));
     }
 
-    /** Returns whether a node refuses new connections, but an open one served at the last probe. Thread-safe. */
+    /**
+     * Returns whether, at the last probe, the node refused new connections while an existing one still worked.
+     * Thread-safe.
+     */
     boolean isPartlyConnected(Node node) {
         return partlyConnected.contains(Endpoint.of(node));
     }
@@ -73,7 +80,7 @@ final class WriteProbe {
         for (Node node : loop.isClosed() ? List.<Node>of() : loop.table().active()) {
             if (loop.connectFailure(node) == null) {
                 reachable.add(node);
-            } else if (loop.to(node).isReady()) {
+            } else if (loop.connectionTo(node).isReady()) {
                 reachable.add(node);
                 partly.add(Endpoint.of(node));
             }
@@ -85,27 +92,31 @@ final class WriteProbe {
 
     private void probe(Node node) {
         Endpoint endpoint = Endpoint.of(node);
-        NodeConnection open = connections.get(endpoint);
+        NodeConnection existing = connections.get(endpoint);
         NodeConnection connection =
-                open == null || open.isClosed() ? loop.exclusive(node, RedisProtocol.CONTROL) : open;
+                existing == null || existing.isClosed() ? loop.openExclusive(node, RedisProtocol.CONTROL) : existing;
         connections.put(endpoint, connection);
         if (connection.pending() > 0) {
             return;
         }
-        // A move would take an unnamed connection for a client that bypasses the routers. A busy node refuses the name.
-        if (connection != open || faults.containsKey(endpoint)) {
+        // Name the connection, or a move would mistake it for a client that bypasses the routers. Repeat after a fault,
+        // because a busy node rejects SETNAME.
+        if (connection != existing || faults.containsKey(endpoint)) {
             CompletableFuture<?> unused = NodeClient.over(connection)
-                    .ask("CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
+                    .execute("CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
         }
-        connection.send(new OwnCall(
-                OwnCall.encode("SETRANGE", keyAt(node), "0", ""),
+        connection.send(new InternalCall(
+                InternalCall.encode("SETRANGE", probeKeyFor(node), "0", ""),
                 reply -> onReply(endpoint, reply.toString(StandardCharsets.UTF_8)),
                 failure ->
-                        faults.compute(endpoint, (same, old) -> failure.isTimeout() ? NodeFault.WRITE_TIMEOUT : null)));
+                        faults.compute(endpoint, (key, old) -> failure.isTimeout() ? NodeFault.WRITE_TIMEOUT : null)));
     }
 
-    /** Takes a random slot of a cluster node, because one that is migrating only redirects. */
-    private String keyAt(Node node) {
+    /**
+     * Returns a probe key. For Redis Cluster, picks one of the node's slots at random, because a migrating slot would
+     * always redirect.
+     */
+    private String probeKeyFor(Node node) {
         List<Position> slots = node.points();
         return KEY_PREFIX
                 + (!loop.adoptedTable().isCluster()
@@ -118,11 +129,11 @@ final class WriteProbe {
     private void onReply(Endpoint node, String reply) {
         if (!reply.startsWith("-ASK ") && !reply.startsWith("-MOVED ")) {
             faults.compute(
-                    node, (same, old) -> reply.startsWith("-") ? NodeFault.ofWriteError(reply.substring(1)) : null);
+                    node, (key, old) -> reply.startsWith("-") ? NodeFault.ofWriteError(reply.substring(1)) : null);
         }
     }
 
-    /** Closes the connections to all other nodes, and forgets their faults. */
+    /** Closes the connections to all other nodes and clears their faults. */
     void keepOnly(Set<Endpoint> nodes) {
         connections.forEach((endpoint, connection) -> {
             if (!nodes.contains(endpoint)) {

@@ -1,7 +1,7 @@
 /**
- * The health model of all backends. {@link dev.clockwise.server.health.HealthMonitor} collects the problems that a router
- * knows, and {@code ImpactCalculator} asks the router's key policy which share of the keys each one affects. The result is a
- * {@link dev.clockwise.server.health.Health}, which the admin shows in every report.
+ * The router's health model. {@link dev.clockwise.server.health.HealthMonitor} collects the current problems, and
+ * {@code ImpactCalculator} determines the share of keys that each one affects. The resulting
+ * {@link dev.clockwise.server.health.Health} is exposed by the admin endpoints and metrics.
  */
 @NullMarked
 package dev.clockwise.server.health;

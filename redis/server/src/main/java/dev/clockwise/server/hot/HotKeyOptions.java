@@ -4,32 +4,32 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router does about hot keys.
+ * Options for hot key detection and caching.
  *
- * @param detect whether it samples keys to find them
- * @param names whether their names may leave the router
- * @param nearCache how it caches them; null for not at all. Without detection it gets no key
+ * @param detect whether to sample commands to detect hot keys
+ * @param names whether the admin API may expose key names
+ * @param nearCache the near cache options, or null to disable it; requires detection
  */
 public record HotKeyOptions(
         boolean detect, Names names, @Nullable NearCacheOptions nearCache) {
 
-    /** Names are hidden, because a key may be personal data or a session's secret. */
+    /** Detection without caching. Names are hidden because keys may contain personal data or session secrets. */
     public static final HotKeyOptions DEFAULT = new HotKeyOptions(true, Names.HIDDEN, null);
 
-    /** What operators see of a key. */
+    /** How keys are identified in the admin API. */
     public enum Names {
-        /** Its name and its digest. */
+        /** By name and digest. */
         SHOWN,
-        /** Only its digest. */
+        /** By digest only. */
         HIDDEN
     }
 
-    /** These with names shown. */
+    /** Returns a copy that exposes key names. */
     public HotKeyOptions withNamesShown() {
         return new HotKeyOptions(detect, Names.SHOWN, nearCache);
     }
 
-    /** These with the default near cache. */
+    /** Returns a copy with the default near cache enabled. */
     public HotKeyOptions withNearCache() {
         return new HotKeyOptions(detect, names, NearCacheOptions.DEFAULT);
     }

@@ -4,15 +4,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of one key, estimated from samples. Rates are commands a second, and include those that the near cache answers.
+ * The load of one key, estimated from samples. Rates are in commands per second and include near cache hits.
  *
  * @param key the key
  * @param node the id of the node that serves it
- * @param cacheable the rate of its GET, HGET and HGETALL
- * @param reads the rate of all its reads
- * @param writes the rate of its writes
- * @param partOfNode its part of that node's load, from 0 to 1
- * @param hotFor how long it has been hot; null if it is not
+ * @param cacheable the rate of GET, HGET and HGETALL
+ * @param reads the rate of all reads
+ * @param writes the rate of writes
+ * @param shareOfNodeLoad the key's fraction of its node's load, from 0 to 1
+ * @param hotFor how long the key has been hot, or null if it is not hot
  */
 public record KeyLoad(
         SampledKey key,
@@ -20,33 +20,36 @@ public record KeyLoad(
         double cacheable,
         double reads,
         double writes,
-        double partOfNode,
+        double shareOfNodeLoad,
         @Nullable Duration hotFor) {
 
-    /** Each write empties a cache. Beyond this part of writes, that gains little. */
-    private static final double MOST_WRITES = 0.1;
+    /** Every write invalidates the cached value, so caching gains little above this fraction of writes. */
+    private static final double MAX_WRITE_FRACTION = 0.1;
 
-    /** What helps against a key. */
+    /** The recommended mitigation for a key. */
     public enum Remedy {
-        /** It is not hot. */
+        /** The key is not hot. */
         NONE,
-        /** It is mostly read, by commands that the near cache answers. */
+        /** The key is mostly read with commands that the near cache supports. */
         NEAR_CACHE,
-        /** It is written often, or read in other ways. The application must spread it over sub-keys. */
+        /**
+         * The key is written often or read with uncacheable commands, so the application must split it into several
+         * keys.
+         */
         SUB_KEYS
     }
 
-    /** The rate of all its commands. */
+    /** Returns the combined rate of reads and writes. */
     public double commands() {
         return reads + writes;
     }
 
-    /** What fits this key. */
+    /** Returns the recommended mitigation. */
     public Remedy remedy() {
         if (hotFor == null) {
             return Remedy.NONE;
         }
-        return key.isWhole() && cacheable >= reads / 2 && writes <= MOST_WRITES * commands()
+        return key.isComplete() && cacheable >= reads / 2 && writes <= MAX_WRITE_FRACTION * commands()
                 ? Remedy.NEAR_CACHE
                 : Remedy.SUB_KEYS;
     }

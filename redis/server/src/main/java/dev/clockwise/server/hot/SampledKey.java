@@ -4,38 +4,37 @@ import dev.clockwise.hash.HashFunction;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A key as a sketch keeps it. Of a long key only the start is kept, with a checksum of the whole. Immutable. */
+/** A key stored in the hot key sketch. Long keys are truncated and identified by a hash of the full key. Immutable. */
 public final class SampledKey {
 
-    /** So many bytes of a key are kept. */
-    public static final int MOST_BYTES = 256;
+    public static final int MAX_RETAINED_BYTES = 256;
 
-    private final byte[] start;
+    private final byte[] leadingBytes;
     private final int length;
     private final long hash;
 
     SampledKey(byte[] key) {
-        this.start = key.length <= MOST_BYTES ? key : Arrays.copyOf(key, MOST_BYTES);
+        this.leadingBytes = key.length <= MAX_RETAINED_BYTES ? key : Arrays.copyOf(key, MAX_RETAINED_BYTES);
         this.length = key.length;
         this.hash = HashFunction.XXH3_64.number(key, 0, key.length);
     }
 
-    /** The key, or its start. */
-    public byte[] start() {
-        return start.clone();
+    /** Returns the key, truncated if it is long. */
+    public byte[] leadingBytes() {
+        return leadingBytes.clone();
     }
 
-    /** The length of the whole key. */
+    /** Returns the length of the full key. */
     public int length() {
         return length;
     }
 
-    /** Whether {@link #start} is the whole key. */
-    public boolean isWhole() {
-        return length == start.length;
+    /** Returns whether the key was stored without truncation. */
+    public boolean isComplete() {
+        return length == leadingBytes.length;
     }
 
-    /** XXH3 of the whole key. It is the same in all routers. */
+    /** Returns the XXH3 hash of the full key, which is the same on all routers. */
     public long hash() {
         return hash;
     }

@@ -1,4 +1,4 @@
-/** Finds the hot keys of a router in its samples, and gives those that are mostly read to its near cache. */
+/** Detects hot keys from sampled commands and selects read-mostly ones for the router's near cache. */
 @NullMarked
 package dev.clockwise.server.hot;
 

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The small world that the scenes teach with: the nodes A to E, the keys {@code user:0}, {@code user:1}, …, and the ring
- * that many articles use. It has nothing to do with the nodes that a router serves. Thread-safe.
+ * The sample data for the web UI's interactive lesson on consistent hashing: nodes A to E and keys {@code user:0},
+ * {@code user:1}, … on a textbook MD5 ring. Independent of the router's real topology. Thread-safe.
  */
 public final class Lesson {
 
@@ -38,27 +38,26 @@ public final class Lesson {
             placement: { type: custom-ring, hash: md5, cut: { bytes: 4 }, space: 2^32, label: "{id}#{i}", points: N }
             """;
 
-    private static final int MOST_POINTS = 20;
+    private static final int MAX_LABELED_POINTS = 20;
 
     private static final PositionHash HASH = ring(List.of(), 1).keyHash();
 
-    /** The positions of the keys that are drawn. */
-    private static final long[] DRAWN = positions(1_000);
+    private static final long[] DRAWN_KEY_POSITIONS = positions(1_000);
 
-    /** The positions of the keys that are counted. They are hashed when a scene first asks for them. */
-    private static final class Counted {
+    /** Lazily computed positions of the larger key set that is used to measure balance. */
+    private static final class CountedKeys {
         static final long[] POSITIONS = positions(100_000);
     }
 
     private Lesson() {}
 
-    /** The rule of the lesson's ring, with so many points for each unit of weight. */
+    /** Returns the lesson's ring rule with the given number of points per unit of weight. */
     public static PlacementRule rule(int points) {
         return TopologyDocument.parse(DOCUMENT.replace("points: N", "points: " + points), "the lesson")
                 .rule();
     }
 
-    /** These nodes on the lesson's ring. Each id is one letter. */
+    /** Places nodes on the lesson's ring. Each id must be a single letter. */
     public static Placement ring(List<Node> nodes, int points) {
         return Placement.of(Topology.of(rule(points), nodes));
     }
@@ -70,111 +69,119 @@ public final class Lesson {
                 .toArray();
     }
 
-    /** Writes where the drawn keys lie. Four digits are right to a tenth of a pixel. */
-    public static void keys(Json json) {
+    /** Writes the angles of the drawn keys. Four decimal places are accurate to a tenth of a pixel. */
+    public static void writeKeys(Json json) {
         json.array(
                 "turns",
-                Arrays.stream(DRAWN).mapToObj(Position::of).toList(),
-                position -> json.number(Math.round(Frame.turn(HASH.space(), position) * 1e4) / 1e4));
+                Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(Position::of).toList(),
+                position -> json.number(Math.round(MovementDiagram.toTurns(HASH.space(), position) * 1e4) / 1e4));
     }
 
-    /** Writes the frame of a change, its points, and who owns each drawn key. */
-    public static void frame(Json json, Placement before, Placement after) {
-        new Frame(Movement.between(before, after), Integer.MAX_VALUE).write(json);
+    /** Writes the diagram of a change, the ring points, and the owner of each drawn key. */
+    public static void writeChange(Json json, Placement before, Placement after) {
+        new MovementDiagram(Movement.between(before, after), Integer.MAX_VALUE).write(json);
         json.object("points", () -> {
-            points(json, "before", before);
-            points(json, "after", after);
+            writePoints(json, "before", before);
+            writePoints(json, "after", after);
         });
-        json.object("keys", () -> owners(json, before, after));
+        json.object("keys", () -> writeOwners(json, before, after));
     }
 
-    /** Writes who owns each drawn key if modulo places them on the nodes of these rings. */
-    public static void modulo(Json json, Placement before, Placement after) {
+    /** Writes the owner of each drawn key under modulo hashing over the same nodes. */
+    public static void writeModuloOwners(Json json, Placement before, Placement after) {
         ModuloRule modulo = new ModuloRule(HASH);
-        owners(json, modulo.place(before.topology()), modulo.place(after.topology()));
+        writeOwners(json, modulo.place(before.topology()), modulo.place(after.topology()));
     }
 
-    /** Writes who owns each drawn key if another rule places them on these nodes, numbered in their order. */
-    public static void owners(Json json, PlacementRule rule, List<Node> before, List<Node> after) {
-        json.text("before", letters(rule, before)).text("after", letters(rule, after));
+    /** Writes the owner of each drawn key under the given rule, with the nodes in list order. */
+    public static void writeOwners(Json json, PlacementRule rule, List<Node> before, List<Node> after) {
+        json.text("before", ownerLetters(rule, before)).text("after", ownerLetters(rule, after));
     }
 
-    private static String letters(PlacementRule rule, List<Node> nodes) {
+    private static String ownerLetters(PlacementRule rule, List<Node> nodes) {
         List<Node> numbered = IntStream.range(0, nodes.size())
                 .mapToObj(i -> nodes.get(i).withAttribute(Listing.ORDER, Integer.toString(i)))
                 .toList();
         Placement placement =
                 Placement.of(Topology.of(rule, rule.attributes().contains(Listing.ORDER) ? numbered : nodes));
-        return IntStream.range(0, DRAWN.length)
+        return IntStream.range(0, DRAWN_KEY_POSITIONS.length)
                 .mapToObj(i -> placement.owner("user:" + i).id())
                 .collect(Collectors.joining());
     }
 
-    /** Writes who keeps the second copy of each drawn key, and of each point's arc. A single node is its own replica. */
-    public static void replicas(Json json, Placement ring) {
+    /**
+     * Writes the replica of each drawn key and of each point's arc. With only one node, that node is reported as the
+     * replica.
+     */
+    public static void writeReplicas(Json json, Placement ring) {
         Function<Position, String> replica = position -> {
-            PreferenceList holders = ring.ownersAt(position, 2);
-            return holders.get(holders.size() - 1).id();
+            PreferenceList owners = ring.ownersAt(position, 2);
+            return owners.get(owners.size() - 1).id();
         };
         json.text(
                         "keys",
-                        Arrays.stream(DRAWN).mapToObj(Position::of).map(replica).collect(Collectors.joining()))
+                        Arrays.stream(DRAWN_KEY_POSITIONS)
+                                .mapToObj(Position::of)
+                                .map(replica)
+                                .collect(Collectors.joining()))
                 .text("points", points(ring).keySet().stream().map(replica).collect(Collectors.joining()));
     }
 
-    /** The points of a ring, or none if they are too many to get a letter each. */
+    /** Returns the points of a ring, or an empty map if there are too many to label. */
     private static Map<Position, Node> points(Placement ring) {
         Map<Position, Node> points = new TreeMap<>();
         Position from = Position.of(0);
-        boolean few = ((Partition) ring.ownership()).cells() <= MOST_POINTS;
-        while (few) {
+        boolean canLabel = ((Partition) ring.ownership()).cells() <= MAX_LABELED_POINTS;
+        while (canLabel) {
             Explanation.Step next = ring.explainAt(from, 1).walk().get(0);
             Position point = Objects.requireNonNull(next.position());
             if (points.put(point, next.node()) != null) {
-                break; // once round
+                break; // wrapped around
             }
             from = Position.of(point.low() + 1);
         }
         return points;
     }
 
-    private static void points(Json json, String name, Placement ring) {
+    private static void writePoints(Json json, String name, Placement ring) {
         json.array(
                 name,
                 List.copyOf(points(ring).entrySet()),
                 point -> json.object(() -> json.node("node", point.getValue())
-                        .number("turn", Frame.rounded(Frame.turn(HASH.space(), point.getKey())))));
+                        .number(
+                                "turn",
+                                MovementDiagram.rounded(MovementDiagram.toTurns(HASH.space(), point.getKey())))));
     }
 
-    private static void owners(Json json, Placement before, Placement after) {
-        json.text("before", letters(before)).text("after", letters(after));
+    private static void writeOwners(Json json, Placement before, Placement after) {
+        json.text("before", ownerLetters(before)).text("after", ownerLetters(after));
     }
 
-    private static String letters(Placement placement) {
-        return Arrays.stream(DRAWN)
+    private static String ownerLetters(Placement placement) {
+        return Arrays.stream(DRAWN_KEY_POSITIONS)
                 .mapToObj(position -> placement.ownerAt(position).id())
                 .collect(Collectors.joining());
     }
 
     /** Writes how many of the counted keys each node owns. */
-    public static void count(Json json, Placement ring) {
+    public static void writeKeyCounts(Json json, Placement ring) {
         Map<String, long[]> owned = new TreeMap<>();
-        for (long position : Counted.POSITIONS) {
+        for (long position : CountedKeys.POSITIONS) {
             owned.computeIfAbsent(ring.ownerAt(position).id(), id -> new long[1])[0]++;
         }
-        json.number("keys", Counted.POSITIONS.length)
+        json.number("keys", CountedKeys.POSITIONS.length)
                 .object("owned", () -> owned.forEach((id, keys) -> json.number(id, keys[0])));
     }
 
-    /** Writes what {@code explain --json} prints, and where the key and each step of its walk lie. */
-    public static void walk(Json json, Placement ring, byte[] key, int copies) {
-        Explanation way = ring.explain(key, copies);
+    /** Writes the output of {@code explain --json}, plus the angles of the key and of each lookup step. */
+    public static void writeLookup(Json json, Placement ring, byte[] key, int copies) {
+        Explanation explanation = ring.explain(key, copies);
         Space space = HASH.space();
-        ExplanationJson.write(json, way);
-        json.number("turn", Frame.turn(space, Objects.requireNonNull(way.position())))
+        ExplanationJson.write(json, explanation);
+        json.number("turn", MovementDiagram.toTurns(space, Objects.requireNonNull(explanation.position())))
                 .array(
                         "turns",
-                        way.walk(),
-                        step -> json.number(Frame.turn(space, Objects.requireNonNull(step.position()))));
+                        explanation.walk(),
+                        step -> json.number(MovementDiagram.toTurns(space, Objects.requireNonNull(step.position()))));
     }
 }

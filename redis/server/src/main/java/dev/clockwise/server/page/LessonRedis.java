@@ -23,38 +23,41 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real Redis that plays the lesson's node D. It starts with the first run, and no router sends it a key. Runs take
- * turns, and each begins with an empty server. A run returns a writer of what Redis answered. Thread-safe.
+ * A real Redis server that acts as node D in the web UI's lesson. It is started on first use and receives no router
+ * traffic. Scenes run one at a time, each on an empty server, and return a function that writes their results as JSON.
+ * Thread-safe.
  */
 public final class LessonRedis implements AutoCloseable {
 
-    /** The keys that fill the memory, the oldest first. D owns all keys of this class on the lesson's ring. */
+    /**
+     * The keys that fill the server's memory, oldest first. All keys in this class belong to D on the lesson's ring.
+     */
     public static final List<String> KEYS = List.of("ant", "bat", "cow", "emu", "fox");
 
     private static final String NEW_KEY = "owl";
     private static final String MISSED_KEY = "user:42";
 
-    /** So large that Redis' own buffers do not decide how many keys fit. */
+    /** Large enough that Redis's own overhead does not affect how many keys fit. */
     private static final int VALUE_BYTES = 1_000_000;
 
-    /** Redis counts idle time in whole seconds. These steps are far wider. */
+    /** Well above the one-second resolution of Redis's idle time. */
     private static final int SECONDS_BETWEEN_KEYS = 10;
 
-    /** There is no database. The page says that this time is assumed. */
+    /** The assumed latency of a database query. There is no real database, as the page points out. */
     private static final int DATABASE_MICROS = 50_000;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private record Step(String command, @Nullable String reply, long micros) {}
 
-    /** The lesson needs CONFIG SET, so it has a user of its own. */
+    /** The password of a dedicated user, because the default user may not run CONFIG SET. */
     private final String password = UUID.randomUUID().toString();
 
     private @Nullable LocalRedis server;
     private boolean closed;
 
-    /** Misses a key, stores it, and finds it. */
-    public Consumer<Json> miss() throws IOException, InterruptedException {
+    /** Demonstrates a cache miss, followed by a write and a hit. */
+    public Consumer<Json> runCacheMiss() throws IOException, InterruptedException {
         return run(redis -> {
             List<Step> steps = List.of(
                     timed(redis, "GET", MISSED_KEY),
@@ -71,52 +74,58 @@ public final class LessonRedis implements AutoCloseable {
         });
     }
 
-    private static Step timed(BlockingNodeClient redis, String... words) {
+    private static Step timed(BlockingNodeClient redis, String... arguments) {
         long start = System.nanoTime();
-        Value reply = redis.ask((Object[]) words);
+        Value reply = redis.call((Object[]) arguments);
         long micros = (System.nanoTime() - start) / 1_000;
-        return new Step(String.join(" ", words), reply instanceof Value.Nothing ? null : reply.toString(), micros);
+        return new Step(String.join(" ", arguments), reply instanceof Value.Nothing ? null : reply.toString(), micros);
     }
 
-    /** Fills the memory, reads the key at this index of {@link #KEYS}, and adds one key more. */
-    public Consumer<Json> full(int read) throws IOException, InterruptedException {
+    /**
+     * Demonstrates LRU eviction: fills the memory, reads the key at the given index of {@link #KEYS}, and adds another
+     * key.
+     */
+    public Consumer<Json> runEviction(int readIndex) throws IOException, InterruptedException {
         return run(redis -> {
             fill(redis);
             Map<String, Long> before = idleSeconds(redis);
-            redis.ask("GET", KEYS.get(read));
+            redis.call("GET", KEYS.get(readIndex));
             addLarge(redis, NEW_KEY);
             Map<String, Long> after = idleSeconds(redis); // Redis evicts before it runs the next command
-            return json -> json.text("read", KEYS.get(read))
+            return json -> json.text("read", KEYS.get(readIndex))
                     .text("added", NEW_KEY)
                     .object("before", () -> before.forEach(json::count))
                     .object("after", () -> after.forEach(json::count));
         });
     }
 
-    /** RESTORE gives each key its age, so that nobody waits for Redis' clock. Half a value of room is left. */
+    /**
+     * Fills the memory, leaving space for half a value. RESTORE sets each key's idle time, which avoids waiting for the
+     * keys to age.
+     */
     private static void fill(BlockingNodeClient redis) {
         addLarge(redis, KEYS.get(0));
-        Value value = redis.ask("DUMP", KEYS.get(0));
+        Value value = redis.call("DUMP", KEYS.get(0));
         for (int i = 0; i < KEYS.size(); i++) {
             int idle = (KEYS.size() - i) * SECONDS_BETWEEN_KEYS;
-            redis.ask("RESTORE", KEYS.get(i), 0, value, "REPLACE", "IDLETIME", idle);
+            redis.call("RESTORE", KEYS.get(i), 0, value, "REPLACE", "IDLETIME", idle);
         }
-        long used = Long.parseLong(redis.field("memory", "used_memory"));
-        redis.ask("CONFIG", "SET", "maxmemory", used + VALUE_BYTES / 2);
+        long used = Long.parseLong(redis.infoField("memory", "used_memory"));
+        redis.call("CONFIG", "SET", "maxmemory", used + VALUE_BYTES / 2);
     }
 
-    /** A large SET would itself take memory while it arrives. */
+    /** Creates a large value with SETRANGE, because a large SET would also use memory for its query buffer. */
     private static void addLarge(BlockingNodeClient redis, String key) {
-        redis.ask("SETRANGE", key, VALUE_BYTES - 1, "x");
+        redis.call("SETRANGE", key, VALUE_BYTES - 1, "x");
     }
 
-    /** The keys that are there. Asking for the idle time does not count as a use. */
+    /** Returns the idle time of each existing key. OBJECT IDLETIME does not count as an access. */
     private static Map<String, Long> idleSeconds(BlockingNodeClient redis) {
         List<String> keys = new ArrayList<>(KEYS);
         keys.add(NEW_KEY);
         Map<String, Long> idle = new LinkedHashMap<>();
         for (String key : keys) {
-            if (redis.ask("OBJECT", "IDLETIME", key) instanceof Value.Number seconds) {
+            if (redis.call("OBJECT", "IDLETIME", key) instanceof Value.Number seconds) {
                 idle.put(key, seconds.number());
             }
         }
@@ -126,10 +135,10 @@ public final class LessonRedis implements AutoCloseable {
     private synchronized Consumer<Json> run(Function<BlockingNodeClient, Consumer<Json>> script)
             throws IOException, InterruptedException {
         if (closed) {
-            throw new IOException("the router is about to end");
+            throw new IOException("the router is shutting down");
         }
         if (server == null) {
-            // Redis evicts the oldest key of a sample. This sample is larger than the number of keys.
+            // Redis approximates LRU by sampling. A sample larger than the key count makes it exact.
             server = LocalRedis.startRestricted(
                     "--maxmemory-policy",
                     "allkeys-lru",
@@ -143,25 +152,25 @@ public final class LessonRedis implements AutoCloseable {
                     "+@all");
         }
         int port = server.port();
-        @SuppressWarnings("AddressSelection") // the server listens at this one address
+        @SuppressWarnings("AddressSelection") // the server binds only this address
         InetSocketAddress address = new InetSocketAddress(LocalRedis.HOST, port);
         try (BlockingNodeClient redis = BlockingNodeClient.open(address, TIMEOUT)) {
-            redis.ask("AUTH", "lesson", password);
-            redis.ask("FLUSHALL", "SYNC");
-            redis.ask("CONFIG", "SET", "maxmemory", 0);
+            redis.call("AUTH", "lesson", password);
+            redis.call("FLUSHALL", "SYNC");
+            redis.call("CONFIG", "SET", "maxmemory", 0);
             return script.apply(redis).andThen(json -> json.number("port", port));
         } catch (MoveException e) {
-            stop(); // the next run starts another
+            stop(); // the next run starts a new server
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    /** Everybody can read a command line, so it gets only the hash. */
+    /** Hashes the password, because the server's command line is visible to all users. */
     private String passwordHash() {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -172,7 +181,7 @@ public final class LessonRedis implements AutoCloseable {
         }
     }
 
-    /** Ends the server, if one was started. */
+    /** Stops the server if it was started. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -13,28 +13,32 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The files of the page: one by one for a server, or all in one for a plan. Stateless. */
+/**
+ * The static files of the web UI. They are served individually by the admin server, or bundled into one HTML file by
+ * {@code plan --html}.
+ */
 public final class PageFiles {
 
-    /** What the served page may load: its own files and answers. No text can become markup, except through lit-html. */
-    public static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
-            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-            + " require-trusted-types-for 'script'; trusted-types lit-html";
+    /** Allows only same-origin resources, and only lit-html may create markup from strings. */
+    public static final String CONTENT_SECURITY_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'; trusted-types lit-html";
 
-    private static final String LIT = "/META-INF/resources/webjars/lit-html/3.3.2/lit-html.js";
+    private static final String LIT_HTML_RESOURCE = "/META-INF/resources/webjars/lit-html/3.3.2/lit-html.js";
 
-    /** The modules that the lesson and a plan share. */
-    private static final List<String> STAGE = List.of("lit-html.js", "motion.js", "parts.js", "ring.js", "stage.js");
+    /** The JavaScript modules shared by the lesson and the plan page. */
+    private static final List<String> SHARED_MODULES =
+            List.of("lit-html.js", "motion.js", "parts.js", "ring.js", "stage.js");
 
-    /** Lines that are only a comment, and indentation. */
-    private static final Pattern UNREAD = Pattern.compile("(?m)^ *(//.*|/\\*.*\\*/)\\n|^ +");
+    private static final Pattern COMMENTS_AND_INDENTATION = Pattern.compile("(?m)^ *(//.*|/\\*.*\\*/)\\n|^ +");
 
     private PageFiles() {}
 
-    /** The names of the files that {@link #index} and {@link #fleet} load. */
+    /** Returns the names of the files that {@link #index} and {@link #fleet} load. */
     public static List<String> names() {
         return Stream.concat(
-                        STAGE.stream(),
+                        SHARED_MODULES.stream(),
                         Stream.of(
                                 "lesson.js",
                                 "scenes.js",
@@ -51,38 +55,45 @@ public final class PageFiles {
                 .toList();
     }
 
-    /** The lesson's HTML. It passes to the scripts whether they must ask for a token, and whether there is a {@link LessonRedis}. */
-    public static String index(boolean token, boolean redis) {
+    /**
+     * Returns the lesson's HTML, configured with whether a token is required and whether a {@link LessonRedis} is
+     * available.
+     */
+    public static String index(boolean requiresToken, boolean hasRedis) {
         return read("index.html")
-                .replace("{{token}}", Boolean.toString(token))
-                .replace("{{redis}}", Boolean.toString(redis));
+                .replace("{{token}}", Boolean.toString(requiresToken))
+                .replace("{{redis}}", Boolean.toString(hasRedis));
     }
 
-    /** The HTML of the fleet view. It has the lesson's frame, and its own script and styles. */
-    public static String fleet(boolean token) {
-        return index(token, false)
+    /**
+     * Returns the HTML of the fleet view, which reuses the lesson's template with a different script and stylesheet.
+     */
+    public static String fleet(boolean requiresToken) {
+        return index(requiresToken, false)
                 .replace("see why keys barely move", "your fleet")
                 .replace("<script", "<link rel=\"stylesheet\" href=\"page/fleet.css\">\n<script")
                 .replace("page/lesson.js", "page/fleet.js");
     }
 
-    /** The text of a file. Our scripts and styles come without their comment lines and indentation. */
+    /**
+     * Returns the content of a file. Comment lines and indentation are stripped from Clockwise's scripts and styles.
+     */
     public static String read(String name) {
-        try (InputStream in = PageFiles.class.getResourceAsStream(name.equals("lit-html.js") ? LIT : name)) {
+        try (InputStream in =
+                PageFiles.class.getResourceAsStream(name.equals("lit-html.js") ? LIT_HTML_RESOURCE : name)) {
             String text = new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
             if (name.equals("lit-html.js")) {
-                return text.replaceAll("//# sourceMappingURL=.*", ""); // we do not ship the map
+                return text.replaceAll("//# sourceMappingURL=.*", ""); // the source map is not shipped
             }
             return name.endsWith(".js") || name.endsWith(".css")
-                    ? UNREAD.matcher(text).replaceAll("")
+                    ? COMMENTS_AND_INDENTATION.matcher(text).replaceAll("")
                     : text;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** The media type of a file. */
-    public static String type(String name) {
+    public static String mediaType(String name) {
         return switch (name.substring(name.lastIndexOf('.') + 1)) {
             case "js" -> "text/javascript; charset=utf-8";
             case "css" -> "text/css; charset=utf-8";
@@ -91,26 +102,29 @@ public final class PageFiles {
         };
     }
 
-    /** One HTML file that shows a plan and loads nothing. {@code plan.js} reads the JSON. */
+    /** Returns a self-contained HTML page for a plan. {@code plan.js} reads the embedded JSON. */
     public static String plan(String json) {
-        String modules = Stream.concat(STAGE.stream(), Stream.of("plan.js"))
-                .map(name -> "\"page/" + name + "\": \"" + inside(name) + "\"")
+        String modules = Stream.concat(SHARED_MODULES.stream(), Stream.of("plan.js"))
+                .map(name -> "\"page/" + name + "\": \"" + dataUrl(name) + "\"")
                 .collect(Collectors.joining(",\n"));
-        // The nonce is a digest of the JSON: the JSON cannot contain it, and the same plan gives the same file.
+        // Derive the nonce from the JSON, so that the JSON cannot contain it and the output is reproducible.
         return read("plan.html")
                 .replace(
                         "{{nonce}}",
                         UUID.nameUUIDFromBytes(json.getBytes(UTF_8)).toString())
-                .replace("{{icon}}", inside("icon.svg"))
+                .replace("{{icon}}", dataUrl("icon.svg"))
                 .replace("{{style}}", read("page.css"))
                 .replace("{{modules}}", modules)
                 .replace("{{plan}}", json.replace("<", "\\u003c"));
     }
 
-    /** A file as a data URL. Such a module has no folder, so it imports by the names in the import map. */
-    private static String inside(String name) {
+    /**
+     * Encodes a file as a data URL. Relative imports do not work in data URLs, so they are rewritten to use the import
+     * map.
+     */
+    private static String dataUrl(String name) {
         byte[] bytes = read(name).replace(" from './", " from 'page/").getBytes(UTF_8);
-        return "data:" + type(name).replace(" ", "") + ";base64,"
+        return "data:" + mediaType(name).replace(" ", "") + ";base64,"
                 + Base64.getEncoder().encodeToString(bytes);
     }
 }

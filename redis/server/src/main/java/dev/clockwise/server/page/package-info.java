@@ -1,11 +1,11 @@
 /**
- * The page on which people see keys move. Java works out every fact, and the browser only draws.
+ * The web UI that visualizes key movement. All data is computed in Java; the browser only draws it.
  *
- * <p>{@link dev.clockwise.server.page.Frame} turns a movement into the JSON that is drawn. {@link
- * dev.clockwise.server.page.Lesson} is the small ring that the scenes teach with, and {@link
- * dev.clockwise.server.page.LessonRedis} runs their real commands. {@link
- * dev.clockwise.server.page.PageFiles} holds the scripts and the style, which are this package's resources: begin at
- * {@code stage.js}. The admin serves all of it, and {@code plan --html} writes it into one file.
+ * <p>{@link dev.clockwise.server.page.MovementDiagram} converts a movement to JSON.
+ * {@link dev.clockwise.server.page.Lesson} and {@link dev.clockwise.server.page.LessonRedis} back the interactive
+ * lesson. {@link dev.clockwise.server.page.PageFiles} provides the scripts and styles, which are resources of this
+ * package; start with {@code stage.js}. The admin server serves the UI, and {@code plan --html} bundles it into one
+ * file.
  */
 @NullMarked
 package dev.clockwise.server.page;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.server.document.AdminSettings;
-import dev.clockwise.server.document.Pem;
+import dev.clockwise.server.document.PemFiles;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
@@ -72,11 +72,11 @@ class AdminAccessTest {
         node.close();
     }
 
-    private Admin admin(AdminOptions options) throws IOException {
-        return Admin.start(options, Served.by(List.of(fleet.listener()), "1"), false);
+    private AdminServer admin(AdminOptions options) throws IOException {
+        return AdminServer.start(options, AdminContext.of(List.of(fleet.listener()), "1"), false);
     }
 
-    private static int status(HttpClient client, Admin admin, String... headers) throws Exception {
+    private static int status(HttpClient client, AdminServer admin, String... headers) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(admin.url() + "/topology"));
         if (headers.length > 0) {
             request.headers(headers);
@@ -89,9 +89,9 @@ class AdminAccessTest {
     }
 
     @Test
-    void whoDoesNotKnowTheTokenLearnsNothing() throws Exception {
+    void requestWithoutValidTokenRevealsNothing() throws Exception {
         HttpClient client = HttpClient.newHttpClient();
-        try (Admin admin = admin(new AdminOptions(HERE, TOKEN, null))) {
+        try (AdminServer admin = admin(new AdminOptions(HERE, TOKEN, null))) {
             assertThat(status(client, admin)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", TOKEN)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", "Bearer ")).isEqualTo(401);
@@ -106,7 +106,7 @@ class AdminAccessTest {
     }
 
     @Test
-    void itSpeaksTlsWithItsCertificate() throws Exception {
+    void servesHttpsWithConfiguredCertificate() throws Exception {
         KeyStore store = certificate();
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
@@ -115,7 +115,7 @@ class AdminAccessTest {
         HttpClient client = HttpClient.newBuilder().sslContext(context).build();
         TlsFiles tls = TlsFiles.open(folder.resolve("admin.crt"), folder.resolve("admin.key"));
         InetSocketAddress everywhere = new InetSocketAddress("0.0.0.0", 0);
-        try (Admin admin = admin(new AdminOptions(everywhere, TOKEN, tls))) {
+        try (AdminServer admin = admin(new AdminOptions(everywhere, TOKEN, tls))) {
             String url = "https://localhost:" + admin.address().getPort() + "/topology";
             HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                     .header("Authorization", "Bearer " + TOKEN)
@@ -131,11 +131,11 @@ class AdminAccessTest {
 
     /** Whoever comes after both files are new is shown the new certificate; one that does not fit its key is not taken. */
     @Test
-    void aNewCertificateIsTakenOnceItFitsItsKey() throws Exception {
+    void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
         Path certificate = Files.copy(TLS.resolve("server.crt"), folder.resolve("admin.crt"));
         Path key = Files.copy(TLS.resolve("server.key"), folder.resolve("admin.key"));
         TlsFiles tls = TlsFiles.open(certificate, key);
-        try (Admin admin = admin(new AdminOptions(HERE, TOKEN, tls))) {
+        try (AdminServer admin = admin(new AdminOptions(HERE, TOKEN, tls))) {
             assertThat(shown(admin)).contains("CN=localhost");
             Files.copy(TLS.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
             tls.refresh();
@@ -147,7 +147,7 @@ class AdminAccessTest {
     }
 
     /** The name in the certificate that an admin shows, to somebody who trusts both of the tests. */
-    private static String shown(Admin admin) throws Exception {
+    private static String shown(AdminServer admin) throws Exception {
         KeyStore both = KeyStore.getInstance("PKCS12");
         both.load(null, null);
         for (String name : List.of("server.crt", "other.crt")) {
@@ -221,11 +221,11 @@ class AdminAccessTest {
     }
 
     @Test
-    void filesThatAreNoCertificateAreRefused() throws IOException {
+    void invalidCertificateFilesAreRejected() throws IOException {
         Path text = Files.writeString(folder.resolve("text.pem"), "no certificate");
         assertThatThrownBy(() -> AdminOptions.of(told(text)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("the certificate cannot be read")
+                .hasMessageContaining("the certificate is invalid")
                 .hasMessageNotContaining("\n");
         assertThatThrownBy(() -> AdminOptions.of(told(folder.resolve("none.pem"))))
                 .isInstanceOf(IOException.class)
@@ -233,17 +233,17 @@ class AdminAccessTest {
     }
 
     private static AdminSettings told(Path file) {
-        return new AdminSettings(HERE, TOKEN, new Pem(file, file));
+        return new AdminSettings(HERE, TOKEN, new PemFiles(file, file));
     }
 
     @Test
-    void beyondLoopbackATokenAndTlsAreNeeded() throws Exception {
+    void nonLoopbackAddressRequiresTokenAndTls() throws Exception {
         InetSocketAddress everywhere = new InetSocketAddress("0.0.0.0", 0);
         TlsFiles tls = TlsFiles.open(TLS.resolve("server.crt"), TLS.resolve("server.key"));
         assertThatThrownBy(() -> new AdminOptions(everywhere, null, null))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("the admin needs a token and TLS beyond the loopback address (was 0.0.0.0 with neither):"
-                        + " give both, or bind it to 127.0.0.1; nothing was started");
+                .hasMessage("a non-loopback admin address requires a token and TLS (was 0.0.0.0 with neither):"
+                        + " configure both, or bind to 127.0.0.1; nothing was started");
         assertThatThrownBy(() -> new AdminOptions(everywhere, TOKEN, null))
                 .hasMessageContaining("with no TLS")
                 .hasMessageNotContaining(TOKEN);
@@ -253,15 +253,15 @@ class AdminAccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "short", "with a blank in it and long", "0123456789abcde\n0"})
-    void aPoorTokenIsRefusedAndNotShown(String token) {
+    void weakTokenIsRejectedWithoutBeingShown(String token) {
         assertThatThrownBy(() -> new AdminOptions(HERE, token, null))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("at least 16 visible characters")
+                .hasMessageContaining("at least 16 visible ASCII characters")
                 .hasMessageContaining("(had " + token.length() + " characters)");
     }
 
     @Test
-    void anAddressThatIsNotKnownIsRefused() {
+    void unresolvableAddressIsRejected() {
         assertThatThrownBy(() -> new AdminOptions(InetSocketAddress.createUnresolved("no.such.host", 1), null, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no.such.host");
@@ -281,7 +281,7 @@ class AdminAccessTest {
 
     /** A body is never read: the connection ends instead. */
     @Test
-    void aBodyEndsTheConnection() throws IOException {
+    void requestWithBodyClosesTheConnection() throws IOException {
         String answer = raw(
                 fleet.admin(),
                 "GET /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\nand so on");
@@ -298,7 +298,7 @@ class AdminAccessTest {
     /** They are cut off in the end, and others get their answers before. */
     @ParameterizedTest
     @ValueSource(strings = "GET /health HTTP/1.1\r\nHost: localhost\r\nX")
-    void requestsThatNeverEndDelayNobody(String beginning) throws Exception {
+    void incompleteRequestsDoNotDelayOtherClients(String beginning) throws Exception {
         Socket[] slow = new Socket[20];
         for (int i = 0; i < slow.length; i++) {
             slow[i] = new Socket(
@@ -323,13 +323,13 @@ class AdminAccessTest {
     @ParameterizedTest
     @ValueSource(strings = {"G", "GET /health HTT"})
     @Tag("exhaustive")
-    void neitherDoFirstLinesThatNeverEnd(String beginning) throws Exception {
-        requestsThatNeverEndDelayNobody(beginning);
+    void incompleteRequestLinesDoNotDelayOtherClients(String beginning) throws Exception {
+        incompleteRequestsDoNotDelayOtherClients(beginning);
     }
 
     @ParameterizedTest
     @CsvSource({"80, ''", "80, GET /hea", "1000, ''", "1000, GET /hea"})
-    void aCrowdThatAsksNothingDoesNotBlockHealth(int count, String beginning) throws IOException {
+    void manyIdleConnectionsDoNotBlockHealth(int count, String beginning) throws IOException {
         List<Socket> crowd = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
@@ -345,13 +345,13 @@ class AdminAccessTest {
     }
 
     @Test
-    void whatIsNoRequestIsRefused() throws IOException {
+    void malformedRequestIsRejected() throws IOException {
         assertThat(raw(fleet.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
         assertThat(raw(fleet.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
     }
 
     @Test
-    void whoClosedTheirSideIsAnswered() throws IOException {
+    void halfClosedClientStillGetsResponse() throws IOException {
         try (Socket socket =
                 new Socket(HERE.getAddress(), fleet.admin().address().getPort())) {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -368,7 +368,7 @@ class AdminAccessTest {
         }
     }
 
-    private static String raw(Admin admin, String request) throws IOException {
+    private static String raw(AdminServer admin, String request) throws IOException {
         try (Socket socket =
                 new Socket(admin.address().getAddress(), admin.address().getPort())) {
             socket.setSoTimeout(30_000);
@@ -380,10 +380,10 @@ class AdminAccessTest {
     }
 
     @Test
-    void itsPortIsFreeAsSoonAsItIsClosed() throws IOException {
+    void closeReleasesThePort() throws IOException {
         InetSocketAddress address = new InetSocketAddress(HERE.getAddress(), FreePorts.take());
         for (int i = 0; i < 100; i++) {
-            try (Admin admin = admin(new AdminOptions(address, null, null))) {
+            try (AdminServer admin = admin(new AdminOptions(address, null, null))) {
                 new Socket(address.getAddress(), admin.address().getPort()).close();
             }
         }

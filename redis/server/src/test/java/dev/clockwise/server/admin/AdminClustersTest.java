@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.Server;
+import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
@@ -51,8 +51,8 @@ class AdminClustersTest {
 
     private RedisServer first;
     private RedisServer second;
-    private Server server;
-    private Admin admin;
+    private RouterServer server;
+    private AdminServer admin;
 
     @BeforeEach
     void start() throws Exception {
@@ -61,14 +61,14 @@ class AdminClustersTest {
         topology("sessions", 3, "one", first);
         topology("cache", 5, "two", second);
         ServerDocument document = ServerDocument.parse(DOCUMENT, folder.resolve("server.yaml"));
-        server = Server.start(document);
+        server = RouterServer.start(document);
         AdminSettings told = document.admin();
         assertThat(told).isNotNull();
-        admin = Admin.start(
+        admin = AdminServer.start(
                 AdminOptions.of(told),
-                Served.by(
+                AdminContext.of(
                         server.clusters().stream()
-                                .map(Server.RunningCluster::listener)
+                                .map(RouterServer.RunningCluster::listener)
                                 .toList(),
                         "1"),
                 false);
@@ -105,14 +105,14 @@ class AdminClustersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/topology", "/topology?cluster=cash", "/explain?key=k", "/explain?key=k&cluster="})
-    void whereAClusterMustBeNamedTheNamesAreTold(String target) throws Exception {
+    void missingClusterParameterErrorListsTheNames(String target) throws Exception {
         HttpResponse<String> answer = get(target);
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains("one of sessions, cache").hasLineCount(1);
     }
 
     @Test
-    void eachIsAskedByItsName() throws Exception {
+    void clusterParameterSelectsTheFleet() throws Exception {
         assertThat(json("/topology?cluster=sessions").get("epoch").asInt()).isEqualTo(3);
         JsonNode topology = json("/topology?cluster=cache");
         assertThat(topology.get("epoch").asInt()).isEqualTo(5);
@@ -185,7 +185,7 @@ class AdminClustersTest {
     }
 
     @Test
-    void whoIsRefusedAndWhoIsHeldBackIsCounted() throws Exception {
+    void rejectedAndThrottledClientsAreCounted() throws Exception {
         assertThat(get("/metrics").body())
                 .contains(
                         "clockwise_clients_refused_total{cluster=\"cache\",reason=\"clients\"} 0.0",
@@ -193,8 +193,8 @@ class AdminClustersTest {
         try (TestClient only = new TestClient(port(1));
                 TestClient other = new TestClient(port(0))) {
             for (int i = 0; i < 5; i++) {
-                assertThat(only.ask("PING")).isEqualTo("+PONG\r\n");
-                assertThat(other.ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(only.call("PING")).isEqualTo("+PONG\r\n");
+                assertThat(other.call("PING")).isEqualTo("+PONG\r\n");
             }
             try (TestClient more = new TestClient(port(1))) {
                 assertThat(new String(more.read(), StandardCharsets.US_ASCII)).startsWith("-ERR max number of clients");

@@ -45,12 +45,12 @@ class AdminPageTest {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private TestServer fleet;
-    private Served served;
+    private AdminContext served;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
         fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
-        served = Served.by(List.of(fleet.listener()), "1");
+        served = AdminContext.of(List.of(fleet.listener()), "1");
     }
 
     @AfterEach
@@ -58,7 +58,7 @@ class AdminPageTest {
         fleet.close();
     }
 
-    private CompletableFuture<Integer> status(Admin admin, String target) {
+    private CompletableFuture<Integer> status(AdminServer admin, String target) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(admin.url() + target))
                 .timeout(Duration.ofSeconds(30))
                 .build();
@@ -66,8 +66,8 @@ class AdminPageTest {
     }
 
     @Test
-    void filesNeedNoTokenAndFactsDo() throws IOException {
-        try (Admin admin = Admin.start(
+    void dataEndpointsNeedTokenButStaticFilesDoNot() throws IOException {
+        try (AdminServer admin = AdminServer.start(
                 new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served, false)) {
             assertThat(List.of("/", "/lesson", "/fleet"))
                     .allMatch(path -> status(admin, path).join() == 200);
@@ -79,7 +79,7 @@ class AdminPageTest {
     }
 
     @Test
-    void itIsReadOnlyAndHasAStrictPolicy() throws Exception {
+    void pageIsReadOnlyWithStrictContentSecurityPolicy() throws Exception {
         for (String path : Stream.concat(FACTS.stream(), Stream.of("/")).toList()) {
             assertThat(fleet.send("POST", path).statusCode()).isEqualTo(405);
             assertThat(fleet.get(path).body()).doesNotContain("s3cret");
@@ -90,12 +90,12 @@ class AdminPageTest {
                         .orElseThrow())
                 .startsWith("default-src 'none'")
                 .doesNotContain("unsafe", "*", "http", "data:");
-        assertThat(fleet.get("/page/Frame.class").statusCode()).isEqualTo(404);
+        assertThat(fleet.get("/page/MovementDiagram.class").statusCode()).isEqualTo(404);
     }
 
     @Test
     void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
-        try (Admin admin = Admin.start(AdminOptions.loopback(0), served, false)) {
+        try (AdminServer admin = AdminServer.start(AdminOptions.loopback(0), served, false)) {
             List<CompletableFuture<Integer>> asked;
             synchronized (served.clusters().get(0)) {
                 asked = Stream.generate(() -> status(admin, "/page/load"))
@@ -117,7 +117,7 @@ class AdminPageTest {
     void thePageGivesTheEventLoopsNoWork() throws Exception {
         CompletableFuture<Boolean> free = new CompletableFuture<>();
         List<SingleThreadEventLoop> loops = fleet.listener().fleet().loops().stream()
-                .map(each -> (SingleThreadEventLoop) each.loop())
+                .map(each -> (SingleThreadEventLoop) each.eventLoop())
                 .toList();
         CountDownLatch held = new CountDownLatch(loops.size());
         loops.forEach(loop -> loop.execute(() -> {
@@ -142,17 +142,17 @@ class AdminPageTest {
     @CsvSource(delimiter = '|', textBlock = """
             frame?points=1001     | points must be a whole number from 1 to 1000 (was "1001")
             frame?pointsAfter=0   | pointsAfter must be
-            frame?nodesAfter=A,A  | nodesAfter must be some of A,B,C,D,E
+            frame?nodesAfter=A,A  | nodesAfter must be a subset of A,B,C,D,E
             owners?placement=x    | placement must be lesson, rendezvous or jump
-            count?nodes=          | nodes must be some of
-            count?nodes=A=9999    | nodes must be some of
+            count?nodes=          | nodes must be a subset of
+            count?nodes=A=9999    | nodes must be a subset of
             walk?key=k&copies=6   | copies must be a whole number from 1 to 5
             walk                  | one of key and keyBase64
             load?cluster=none     | one of redis
             fleet?cluster=none    | one of redis
             whatif?change=drop    | change must be add, remove or weight
             """)
-    void badQuestionsAreTold(String target, String line) throws Exception {
+    void invalidQueriesReturnAnError(String target, String line) throws Exception {
         assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
         assertThat(fleet.json("/page/" + target).get("error").asString()).contains(line);
     }
@@ -164,9 +164,9 @@ class AdminPageTest {
             add&node=cache%205       | problem | without blanks
             add&node=a%3Bb           | problem | without blanks
             weight&node=a&weight=2   | command | --weight a=2
-            remove&node=a            | problem | no node would own a key
+            remove&node=a            | problem | no node would own any keys
             """)
-    void aPlanGivesOnlyCommandsThatMeanTheSame(String change, String field, String text) throws Exception {
+    void whatIfSuggestsOnlyEquivalentCommands(String change, String field, String text) throws Exception {
         assertThat(fleet.json("/page/whatif?change=" + change).get(field).asString())
                 .contains(text);
     }
@@ -190,7 +190,7 @@ class AdminPageTest {
 
     /** A hash function needs bit operations, or the browser's own. */
     @Test
-    void noScriptHashes() {
+    void scriptsDoNotComputeHashes() {
         for (String name :
                 Stream.concat(PageFiles.names().stream(), Stream.of("plan.js")).toList()) {
             if (!name.equals("lit-html.js")) {

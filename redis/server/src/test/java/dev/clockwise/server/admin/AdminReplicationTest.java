@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.RedisServer;
@@ -49,8 +49,8 @@ class AdminReplicationTest {
         }
         fleet = TestServer.ofNodes(folder, nodes, options -> options.withChecks(new Checks(Checks.SHORTEST, 2, 2)));
         assertThat(fleet.json("/topology").get("replication").isNull()).isTrue();
-        fleet.serve(
-                EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
+        fleet.serve(ReplicationBootstrap.initialize(
+                fleet.revision().then(fleet.topology().withReplicas(2))));
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 4);
     }
 
@@ -82,7 +82,7 @@ class AdminReplicationTest {
         server(owner).signal("STOP");
         awaitMetric("node_sync_state{cluster=\"redis\",node=\"" + owner + "\",state=\"out-of-sync\"} 1.0");
         try (TestClient client = fleet.talk()) {
-            assertThat(client.ask("SET user:42 value")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         awaitMetric("node_hints{cluster=\"redis\",node=\"" + replica + "\"} 1.0");
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 1.0");
@@ -111,7 +111,7 @@ class AdminReplicationTest {
         assertThat(fleet.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
         assertThat(fleet.json("/topology").at("/replication/problem").isNull()).isTrue();
         assertThat(fleet.json("/page/fleet").at("/headlines/0").toString())
-                .contains("Replicas serve.")
+                .contains("Replicas are serving.")
                 .doesNotContain("Writes fail");
 
         server("b1").close();

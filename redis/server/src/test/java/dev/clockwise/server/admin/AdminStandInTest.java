@@ -86,12 +86,12 @@ class AdminStandInTest {
 
     private static boolean holds(RedisServer server) throws IOException {
         try (TestClient direct = new TestClient(server.port())) {
-            return direct.ask("EXISTS user:42").equals(":1\r\n");
+            return direct.call("EXISTS user:42").equals(":1\r\n");
         }
     }
 
     @Test
-    void theStandInIsNamedWhileANodeIsDown() throws Exception {
+    void fallbackNodeIsReportedWhileOwnerIsDown() throws Exception {
         JsonNode list = router().get("owners");
         String owner = list.get(0).get("node").asString();
         String next = list.get(1).get("node").asString();
@@ -105,7 +105,7 @@ class AdminStandInTest {
         assertThat(told(owner).get("cause").asString()).isNotEmpty();
         assertThat(told(next).get("state").asString()).isEqualTo("up");
         try (TestClient client = fleet.talk()) {
-            assertThat(client.ask("SET user:42 value")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         assertThat(holds(server(next))).as("what serves the key has it").isTrue();
 
@@ -115,7 +115,7 @@ class AdminStandInTest {
     }
 
     @Test
-    void twoThatAreDownAreBothPassedOver() throws Exception {
+    void fallbackSkipsAllDownNodes() throws Exception {
         JsonNode list = router().get("owners");
         server(list.get(0).get("node").asString()).signal("STOP");
         server(list.get(1).get("node").asString()).signal("STOP");

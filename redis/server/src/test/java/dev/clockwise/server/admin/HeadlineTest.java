@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.server.Server;
+import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
@@ -43,13 +43,13 @@ class HeadlineTest {
     }
 
     @Test
-    void aFullNodeIsNotWell() throws Exception {
+    void outOfMemoryNodeIsReportedAsUnhealthy() throws Exception {
         try (RedisServer full = RedisServer.start("--maxmemory", "1");
                 TestServer fleet = TestServer.of(folder, List.of(full.port()));
                 TestClient client = fleet.talk()) {
             soon(() -> {
                 for (int i = 0; i < 100; i++) {
-                    assertThat(client.ask("SET k" + i + " v")).startsWith("-OOM");
+                    assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
                 }
                 assertThat(headline(fleet))
                         .contains("failing", "a refuses commands. Writes fail for 100.0 % of keys.", "OOM");
@@ -61,10 +61,10 @@ class HeadlineTest {
     void frequentErrorsOfAHealthyNodeAreAWarning() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
                 TestClient client = fleet.talk()) {
-            client.ask("SET text v");
+            client.call("SET text v");
             soon(() -> {
                 for (int i = 0; i < 100; i++) {
-                    assertThat(client.ask("INCR text")).startsWith("-ERR");
+                    assertThat(client.call("INCR text")).startsWith("-ERR");
                 }
                 assertThat(headline(fleet)).contains("warning", "a has recent errors.");
             });
@@ -72,7 +72,7 @@ class HeadlineTest {
     }
 
     @Test
-    void nobodyStandsInIfAllAreDown() throws Exception {
+    void noFallbackIsReportedIfAllNodesAreDown() throws Exception {
         try (TestServer fleet = TestServer.ofNodes(
                 folder,
                 List.of(Node.of("a").withAddress("127.0.0.1:1")),
@@ -94,13 +94,13 @@ class HeadlineTest {
                                 TestServer.node('c', c.port())),
                         options -> options.withChecks(QUICK));
                 TestClient client = fleet.talk()) {
-            fleet.serve(EmptyServers.replicated(
+            fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(3))));
-            soon(() -> assertThat(client.ask("SET k v")).isEqualTo("+OK\r\n"));
+            soon(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
             a.signal("KILL");
             soon(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas serve."));
             b.signal("KILL");
-            soon(() -> assertThat(client.ask("SET k v")).startsWith("-NOREPLICAS"));
+            soon(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
             soon(() -> assertThat(headline(fleet))
                     .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
         }
@@ -109,13 +109,13 @@ class HeadlineTest {
     @Test
     void aClusterWithoutFullCoverageServesNothing() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, 0);
-                Server server = Server.start(ServerDocument.parse(
+                RouterServer server = RouterServer.start(ServerDocument.parse(
                         "clockwise: 1\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
                                 + cluster.name() + "' }]",
                         folder.resolve("server.yaml")));
-                Admin admin = Admin.start(
+                AdminServer admin = AdminServer.start(
                         AdminOptions.loopback(0),
-                        Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                        AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
                         false)) {
             cluster.primaries().get(0).close();
             soon(() -> {
@@ -129,7 +129,7 @@ class HeadlineTest {
 
     @Test
     void theShareOfASlotMoveCountsFlowsThatItsReportLeavesOut() {
-        MoveReport report = new MoveReport("copy", 0, 4096, List.of(new MoveReport.Slots("a:1", "b:1", 100)));
-        assertThat(Flows.of(report).moved()).isEqualTo(0.25);
+        MoveReport report = new MoveReport("copy", 0, 4096, List.of(new MoveReport.SlotFlow("a:1", "b:1", 100)));
+        assertThat(KeyFlows.of(report).moved()).isEqualTo(0.25);
     }
 }

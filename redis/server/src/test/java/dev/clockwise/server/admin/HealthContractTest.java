@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.FreePorts;
@@ -82,7 +82,7 @@ class HealthContractTest {
         }
         Topology topology = Topology.of(RingRule.NATIVE, nodes);
         Revision revision = backend == Backend.REPLICATED
-                ? EmptyServers.replicated(Revision.of(topology.withReplicas(2)))
+                ? ReplicationBootstrap.initialize(Revision.of(topology.withReplicas(2)))
                 : Revision.of(topology);
         return Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML))
                 .toString();
@@ -98,7 +98,7 @@ class HealthContractTest {
 
     private String send(int node, String command) throws IOException {
         try (TestClient client = new TestClient(ports.get(node))) {
-            String reply = client.ask(command);
+            String reply = client.call(command);
             assertThat(reply).doesNotStartWith("-");
             return reply;
         }
@@ -145,7 +145,7 @@ class HealthContractTest {
         send(0, "CLIENT PAUSE 600000 WRITE");
         await().untilAsserted(() -> assertThat(
                         router.json("/ready").at("/health/0/problems/0").toString())
-                .contains("node-refuses", "writes time out"));
+                .contains("node-refuses", "writes are timing out"));
         send(0, "CLIENT UNPAUSE");
         router.awaitHealthy();
     }
@@ -155,8 +155,8 @@ class HealthContractTest {
         MonitoredRouter router = start(Backend.STANDALONE, "");
         send(0, "CONFIG SET maxclients 1");
         try (TestClient firstOfResp3 = router.connect()) {
-            firstOfResp3.ask("HELLO 3");
-            assertThat(firstOfResp3.ask("DBSIZE")).startsWith("-NODEDOWN");
+            firstOfResp3.call("HELLO 3");
+            assertThat(firstOfResp3.call("DBSIZE")).startsWith("-NODEDOWN");
         }
         router.awaitFault("node-refuses", NOTHING, "Degraded");
     }

@@ -38,16 +38,16 @@ class LessonRunTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private List<ProcessHandle> earlier;
     private TestServer fleet;
-    private Admin admin;
+    private AdminServer admin;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        var unused = RedisBinary.chosen(); // the bundled one has a process that lasts as long as this JVM
+        var unused = RedisBinary.selected(); // the bundled one has a process that lasts as long as this JVM
         earlier = ProcessHandle.current().descendants().toList();
         fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("127.0.0.1:1")));
-        admin = Admin.start(
+        admin = AdminServer.start(
                 new AdminOptions(AdminOptions.loopback(0).address(), TOKEN, null),
-                Served.by(List.of(fleet.listener()), "1"),
+                AdminContext.of(List.of(fleet.listener()), "1"),
                 true);
     }
 
@@ -93,7 +93,7 @@ class LessonRunTest {
     }
 
     @Test
-    void visitorsAtOnceEachMissThenHitAndLoseTheLeastUsedKey() {
+    void concurrentVisitorsEachSeeMissHitAndEviction() {
         for (int round = 0; round < 10; round++) {
             var misses = List.of(send("POST", MISS), send("POST", MISS));
             var fulls = IntStream.rangeClosed(1, 5)
@@ -128,7 +128,7 @@ class LessonRunTest {
     }
 
     @Test
-    void onlyAGoodPostStartsTheServer() {
+    void onlyAValidPostStartsTheServer() {
         assertThat(status("GET", "/")).isEqualTo(200);
         assertThat(status("GET", MISS)).isEqualTo(405);
         assertThat(status("POST", "/page/load")).isEqualTo(405);
@@ -152,16 +152,16 @@ class LessonRunTest {
     void othersOnThisMachineCannotRunCodeThroughItsServer() throws IOException {
         try (TestClient stranger =
                 new TestClient(json(send("POST", FULL)).get("port").asInt())) {
-            assertThat(stranger.ask("CONFIG SET dir /")).startsWith("-");
-            assertThat(stranger.ask("DEBUG SLEEP 0")).startsWith("-");
-            var unused = stranger.ask("ACL SETUSER default +@all");
-            assertThat(stranger.ask("CONFIG SET dir /")).startsWith("-");
-            assertThat(stranger.ask("DBSIZE")).startsWith(":");
+            assertThat(stranger.call("CONFIG SET dir /")).startsWith("-");
+            assertThat(stranger.call("DEBUG SLEEP 0")).startsWith("-");
+            var unused = stranger.call("ACL SETUSER default +@all");
+            assertThat(stranger.call("CONFIG SET dir /")).startsWith("-");
+            assertThat(stranger.call("DBSIZE")).startsWith(":");
         }
     }
 
     @Test
-    void anotherAdminHasNoSuchPath() throws Exception {
+    void runEndpointIsAbsentWithoutEmbeddedNodes() throws Exception {
         assertThat(fleet.send("POST", MISS).statusCode()).isEqualTo(405);
         assertThat(fleet.get(MISS).statusCode()).isEqualTo(404);
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -129,7 +129,7 @@ class MetricsTest {
 
     /** The page names each metric of ours with its kind, and no other. */
     @Test
-    void thePageOnMetricsIsComplete() throws Exception {
+    void allMetricsAreDocumented() throws Exception {
         Set<String> told = new TreeSet<>();
         Matcher row = Pattern.compile("(?m)^\\| `(clockwise_\\w+)` \\| (\\w+) \\|")
                 .matcher(Files.readString(Path.of("..", "..", "docs", "admin.md")));
@@ -137,8 +137,8 @@ class MetricsTest {
             told.add(row.group(1) + " " + row.group(2));
         }
         // Some metrics exist only under replication.
-        fleet.serve(
-                EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
+        fleet.serve(ReplicationBootstrap.initialize(
+                fleet.revision().then(fleet.topology().withReplicas(2))));
         Set<String> announced = new TreeSet<>();
         Matcher type = Pattern.compile("(?m)^# TYPE (clockwise_\\w+) (\\w+)$")
                 .matcher(fleet.get("/metrics").body());
@@ -151,16 +151,16 @@ class MetricsTest {
     @Test
     void countersGrowByWhatWasSent() throws Exception {
         try (TestClient client = fleet.talk()) {
-            assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             Map<String, Double> before = scrape();
             assertThat(before.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
             for (int i = 0; i < 100; i++) {
-                assertThat(client.ask("SET k" + i + " value")).isEqualTo("+OK\r\n");
-                assertThat(client.ask("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
+                assertThat(client.call("SET k" + i + " value")).isEqualTo("+OK\r\n");
+                assertThat(client.call("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
             }
-            assertThat(client.ask("LPUSH k1 x")).startsWith("-WRONGTYPE");
-            client.ask("DEL k1");
-            client.ask("DBSIZE");
+            assertThat(client.call("LPUSH k1 x")).startsWith("-WRONGTYPE");
+            client.call("DEL k1");
+            client.call("DBSIZE");
             Map<String, Double> after = scrape();
             assertThat(grown(before, after, "overwrite", "answered")).isEqualTo(100);
             assertThat(grown(before, after, "read", "answered")).isEqualTo(100);
@@ -189,7 +189,7 @@ class MetricsTest {
     }
 
     @Test
-    void whatFailsIsCountedByWhatIsKnownOfIt() throws Exception {
+    void failedCommandsAreCountedByOutcome() throws Exception {
         Node lost = fleet.topology().node("a").orElseThrow();
         String key = "k";
         while (!fleet.listener().fleet().table().placement().owner(key).equals(lost)) {
@@ -199,9 +199,9 @@ class MetricsTest {
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         try (TestClient client = fleet.talk()) {
             String asked = key;
-            await().atMost(PATIENCE).until(() -> client.ask("GET " + asked).startsWith("-NODEDOWN"));
+            await().atMost(PATIENCE).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
             Map<String, Double> before = scrape();
-            assertThat(client.ask("GET " + key)).startsWith("-NODEDOWN");
+            assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
             Map<String, Double> after = scrape();
             assertThat(grown(before, after, "read", "down")).isEqualTo(1);
             assertThat(after.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))

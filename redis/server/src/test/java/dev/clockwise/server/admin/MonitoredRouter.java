@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.Server;
+import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.TestClient;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,20 +33,20 @@ final class MonitoredRouter implements AutoCloseable {
             Path.of("../../examples/monitoring/alerts.yaml").toAbsolutePath();
 
     private final Path folder;
-    private final Server server;
-    private final Admin admin;
+    private final RouterServer server;
+    private final AdminServer admin;
     private final HttpClient http = HttpClient.newHttpClient();
 
     /** {@code fields} are added to the cluster in the server document. */
     MonitoredRouter(Path folder, String topology, String fields) throws IOException {
         this.folder = folder;
-        server = Server.start(ServerDocument.parse(
+        server = RouterServer.start(ServerDocument.parse(
                 "clockwise: 1\nthreads: 2\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '" + topology + "'"
                         + fields + " }]",
                 folder.resolve("server.yaml")));
-        admin = Admin.start(
+        admin = AdminServer.start(
                 AdminOptions.loopback(0),
-                Served.by(List.of(server.clusters().get(0).listener()), "1"),
+                AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
                 false);
     }
 
@@ -119,7 +119,7 @@ final class MonitoredRouter implements AutoCloseable {
                             .isEqualTo(failing != Failing.NOTHING ? "failing" : cause == null ? "well" : "warning");
                     if (failing != Failing.NOTHING && readable > 0) {
                         assertThat(headline.get("title").asString())
-                                .contains(Wording.percent(1 - (readable < 1 ? readable : writable)));
+                                .contains(Formatting.percent(1 - (readable < 1 ? readable : writable)));
                     }
                 });
         return Objects.requireNonNull(metrics.get());

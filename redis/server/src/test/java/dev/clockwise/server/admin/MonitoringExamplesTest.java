@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
@@ -53,11 +53,11 @@ class MonitoringExamplesTest {
         try (RedisServer a = RedisServer.start();
                 RedisServer b = RedisServer.start();
                 TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a), node("b", b)))) {
-            fleet.serve(EmptyServers.replicated(
+            fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(2))));
             await().atMost(PATIENCE).untilAsserted(() -> {
                 try (TestClient client = fleet.talk()) {
-                    assertThat(client.ask("SET key value")).isEqualTo("+OK\r\n");
+                    assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
                 }
                 assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))
                         .containsAll(used);

@@ -43,7 +43,7 @@ class MalformedServersTest {
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void isRefusedAtItsPlace(Malformed malformed) {
+    void malformedDocumentIsRejectedWithItsLocation(Malformed malformed) {
         DocumentException refusal = catchThrowableOfType(
                 DocumentException.class, () -> ServerDocument.parse(malformed.document, Path.of("server.yaml")));
         assertThat(refusal).as("the document is taken").isNotNull();

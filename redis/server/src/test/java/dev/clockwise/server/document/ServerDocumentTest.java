@@ -34,23 +34,23 @@ class ServerDocumentTest {
     }
 
     @Test
-    void readsEveryFieldOfTheExampleInThePage() throws IOException {
+    void parsesEveryFieldOfTheDocumentedExample() throws IOException {
         ServerDocument document = ServerDocument.parse(example(), FILE);
         AdminSettings admin = Objects.requireNonNull(document.admin());
         assertThat(admin.address().getPort()).isEqualTo(7071);
         assertThat(admin.token()).isEqualTo("a-secret-of-16-characters-or-more");
         assertThat(admin.tls())
-                .isEqualTo(new Pem(Path.of("/etc/clockwise/admin.crt"), Path.of("/etc/clockwise/admin.key")));
+                .isEqualTo(new PemFiles(Path.of("/etc/clockwise/admin.crt"), Path.of("/etc/clockwise/admin.key")));
         assertThat(document.threads()).isEqualTo(2);
         assertThat(document.drain()).isEqualTo(Duration.ofSeconds(10));
-        assertThat(document.clusters()).extracting(Cluster::name).containsExactly("sessions", "cache");
-        Cluster cluster = document.clusters().get(0);
+        assertThat(document.clusters()).extracting(ClusterSettings::name).containsExactly("sessions", "cache");
+        ClusterSettings cluster = document.clusters().get(0);
         assertThat(cluster.listen().getAddress()).isEqualTo(InetAddress.getByAddress(new byte[] {10, 0, 0, 5}));
         assertThat(cluster.listen().getPort()).isEqualTo(6379);
         assertThat(cluster.topology()).isEqualTo("/etc/clockwise/sessions.yaml");
         assertThat(cluster.policy()).isEqualTo(FailurePolicy.REROUTE);
         assertThat(cluster.rerouteTtl()).isEqualTo(Duration.ofSeconds(20));
-        assertThat(cluster.together()).isEqualTo(MultiKeyRule.SAME_NODE);
+        assertThat(cluster.multiKeyRule()).isEqualTo(MultiKeyRule.SAME_NODE);
         assertThat(cluster.checks()).isEqualTo(new Checks(Duration.ofMillis(500), 4, 2));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofMillis(300), Duration.ofSeconds(2)));
         assertThat(cluster.limits())
@@ -68,7 +68,7 @@ class ServerDocumentTest {
                 .satisfies(user -> assertThat(user.name()).isEqualTo("default"));
         assertThat(cluster.allow()).hasToString("[10.0.0.0/8, fd00::/8]");
         assertThat(cluster.tls())
-                .isEqualTo(new Pem(Path.of("/etc/clockwise/server.crt"), Path.of("/etc/clockwise/server.key")));
+                .isEqualTo(new PemFiles(Path.of("/etc/clockwise/server.crt"), Path.of("/etc/clockwise/server.key")));
         assertThat(cluster.insecure()).isTrue();
         assertThat(cluster.nodesCa()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
         assertThat(document.clusters().get(1).replication())
@@ -79,12 +79,12 @@ class ServerDocumentTest {
     }
 
     @Test
-    void thePageTellsOfEveryField() throws IOException {
+    void everyFieldIsDocumented() throws IOException {
         String page = Files.readString(PAGE);
         Stream.of(
-                        ServerReader.FIELDS.stream(),
-                        ServerReader.ADMIN_FIELDS.stream().map(name -> "admin." + name),
-                        ClusterReader.FIELDS.stream()
+                        ServerDocumentReader.FIELDS.stream(),
+                        ServerDocumentReader.ADMIN_FIELDS.stream().map(name -> "admin." + name),
+                        ClusterSettingsReader.FIELDS.stream()
                                 .filter(name -> !List.of(
                                                 "reroute",
                                                 "replication",
@@ -94,8 +94,8 @@ class ServerDocumentTest {
                                                 "limits",
                                                 "nodes")
                                         .contains(name)),
-                        ClusterReader.LIMITS_FIELDS.stream().map(name -> "limits." + name),
-                        ClusterReader.REPLICATION_FIELDS.stream().map(name -> "replication." + name),
+                        ClusterSettingsReader.LIMITS_FIELDS.stream().map(name -> "limits." + name),
+                        ClusterSettingsReader.REPLICATION_FIELDS.stream().map(name -> "replication." + name),
                         Stream.of("reroute.ttl", "checks.period", "checks.good", "checks.bad"),
                         Stream.of("hotKeys.detect", "hotKeys.names", "nearCache.lease", "nearCache.memory"),
                         Stream.of("timeouts.connect", "timeouts.reply", "nodes.tls.ca"))
@@ -104,7 +104,7 @@ class ServerDocumentTest {
     }
 
     @Test
-    void whatIsLeftOutHasTheDefaultsOfThePage() {
+    void omittedFieldsUseDocumentedDefaults() {
         ServerDocument document = ServerDocument.parse(
                 "{\"clockwise\": 1, \"clusters\": [{\"name\": \"a\", \"topology\": \"t\"}]}", FILE);
         AdminSettings admin = Objects.requireNonNull(document.admin());
@@ -113,11 +113,11 @@ class ServerDocumentTest {
         assertThat(admin.token()).isNull();
         assertThat(document.drain()).isEqualTo(Duration.ofSeconds(5));
         assertThat(document.threads()).isBetween(1, 8);
-        Cluster cluster = document.clusters().get(0);
+        ClusterSettings cluster = document.clusters().get(0);
         assertThat(cluster.listen().getPort()).isEqualTo(7379);
         assertThat(cluster.listen().getAddress().isLoopbackAddress()).isTrue();
         assertThat(cluster.policy()).isEqualTo(FailurePolicy.FAIL_FAST);
-        assertThat(cluster.together()).isEqualTo(MultiKeyRule.SAME_TAG);
+        assertThat(cluster.multiKeyRule()).isEqualTo(MultiKeyRule.SAME_TAG);
         assertThat(cluster.rerouteTtl()).isEqualTo(Duration.ofSeconds(30));
         assertThat(cluster.checks()).isEqualTo(new Checks(Duration.ofSeconds(1), 3, 3));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(5)));
@@ -133,7 +133,7 @@ class ServerDocumentTest {
     }
 
     @Test
-    void wordsTurnThingsOff() {
+    void offAndNoneDisableFeatures() {
         ServerDocument document = ServerDocument.parse("""
                 clockwise: 1
                 admin: off
@@ -141,15 +141,15 @@ class ServerDocumentTest {
                   - { name: a, topology: t, listen: "[::1]:0", checks: { period: off }, limits: { rate: none, idle: none } }
                 """, FILE);
         assertThat(document.admin()).isNull();
-        Cluster cluster = document.clusters().get(0);
+        ClusterSettings cluster = document.clusters().get(0);
         assertThat(cluster.checks().period()).isNull();
         assertThat(cluster.limits().rate()).isZero();
-        assertThat(cluster.limits().idle()).isNull();
+        assertThat(cluster.limits().idleTimeout()).isNull();
         assertThat(cluster.isExposed()).isFalse();
     }
 
     @Test
-    void clustersOfAnyFreePortAreApart() {
+    void listenersOnPortZeroDoNotConflict() {
         ServerDocument document = ServerDocument.parse("""
                 clockwise: 1
                 clusters:
@@ -160,7 +160,7 @@ class ServerDocumentTest {
     }
 
     @Test
-    void doesNotTellSecretsAsText() throws IOException {
+    void toStringHidesSecrets() throws IOException {
         ServerDocument document = ServerDocument.parse(example(), FILE);
         assertThat(document.toString()).doesNotContain("a-secret", "AAECAwQF");
     }

@@ -17,7 +17,7 @@ class PasswordHashTest {
 
     @Test
     @Tag("long")
-    void knowsItsPasswordAndNoOther() {
+    void matchesOnlyTheCorrectPassword() {
         PasswordHash hash = PasswordHash.of("pässword".toCharArray());
         assertThat(hash.text()).startsWith("pbkdf2-sha256:600000:");
         PasswordHash read = PasswordHash.parse(hash.text());
@@ -28,7 +28,7 @@ class PasswordHashTest {
     }
 
     @Test
-    void isThatOfOtherPrograms() {
+    void isCompatibleWithOtherPbkdf2Implementations() {
         assertThat(PasswordHash.parse(FOREIGN).matches("right".toCharArray())).isTrue();
         assertThat(PasswordHash.parse(FOREIGN).matches("wrong".toCharArray())).isFalse();
         assertThat(PasswordHash.parse(FOREIGN).matches("x".repeat(2000).toCharArray()))
@@ -36,7 +36,7 @@ class PasswordHashTest {
     }
 
     @Test
-    void hasAnotherSaltEachTime() {
+    void usesANewSaltEachTime() {
         char[] password = "the same".toCharArray();
         assertThat(PasswordHash.of(password, 100_000).text())
                 .isNotEqualTo(PasswordHash.of(password, 100_000).text());
@@ -59,7 +59,7 @@ class PasswordHashTest {
                 "pbkdf2-sha256:100000:====KsHW2VIcyj/mHJcHPIcg:BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=",
                 "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/"
             })
-    void whatIsNoHashIsRefusedWithoutBeingShown(String text) {
+    void invalidHashIsRejectedWithoutBeingShown(String text) {
         assertThatThrownBy(() -> PasswordHash.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("clockwise password")
@@ -69,7 +69,7 @@ class PasswordHashTest {
     /** HMAC pads with zeros what is shorter than a block. */
     @Test
     @Tag("long")
-    void zerosBehindAPasswordMakeItAnother() {
+    void passwordWithTrailingNulDoesNotMatch() {
         PasswordHash hash = PasswordHash.of("right".toCharArray(), 100_000);
         assertThat(hash.matches("right".toCharArray())).isTrue();
         for (String other : new String[] {"right\0", "right\0\0\0", "\0", "ri\0ght"}) {
@@ -81,7 +81,7 @@ class PasswordHashTest {
     }
 
     @Test
-    void passwordsHaveALength() {
+    void passwordLengthIsValidated() {
         assertThatThrownBy(() -> PasswordHash.of(new char[0])).hasMessageContaining("was 0");
         assertThatThrownBy(() -> PasswordHash.of(new char[1025])).hasMessageContaining("was 1025");
     }

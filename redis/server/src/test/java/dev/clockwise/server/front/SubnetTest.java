@@ -37,7 +37,8 @@ class SubnetTest {
         "2001:db8:0:4::/62, 2001:db8:0:7:ffff::, true",
         "2001:db8:0:4::/62, 2001:db8:0:8::, false"
     })
-    void containsWhatBeginsAsItDoes(String subnet, String address, boolean inside) throws UnknownHostException {
+    void containsAddressesWithMatchingPrefix(String subnet, String address, boolean inside)
+            throws UnknownHostException {
         assertThat(Subnet.parse(subnet).contains(address(address))).isEqualTo(inside);
         assertThat(Subnet.parse(subnet)).hasToString(subnet);
     }
@@ -45,15 +46,15 @@ class SubnetTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "/8", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/08", "10.0.0.0/", "::/129", "host/8", "10/8"})
-    void whatIsNoNetworkIsRefused(String text) {
+    void rejectsMalformedNetwork(String text) {
         assertThatThrownBy(() -> Subnet.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("write it as 10.0.0.0/8 or fd00::/8");
     }
 
     @Test
-    void whatBeginsInTheMiddleIsRefused() {
+    void rejectsNetworkWithHostBits() {
         assertThatThrownBy(() -> Subnet.parse("192.168.5.0/22")).hasMessageEndingWith("write 192.168.4.0/22");
-        assertThatThrownBy(() -> Subnet.parse("fd00::1/8")).hasMessageContaining("must begin at its first address");
+        assertThatThrownBy(() -> Subnet.parse("fd00::1/8")).hasMessageContaining("must not have host bits set");
     }
 }

@@ -140,16 +140,16 @@ class LimitsTest {
     }
 
     @Test
-    void largeValues() throws Exception {
+    void servesLargeValues() throws Exception {
         byte[] value = new byte[10 * MEBIBYTE];
         new SplittableRandom(3).nextBytes(value);
         try (TestClient client = new TestClient(port)) {
             for (int i = 0; i < 5; i++) {
                 value[i] = 0;
                 byte[] key = {(byte) i};
-                assertThat(new String(client.ask(bytes("SET"), key, value), StandardCharsets.US_ASCII))
+                assertThat(new String(client.call(bytes("SET"), key, value), StandardCharsets.US_ASCII))
                         .isEqualTo("+OK\r\n");
-                byte[] reply = client.ask(bytes("GET"), key);
+                byte[] reply = client.call(bytes("GET"), key);
                 int head = ("$" + value.length + "\r\n").length();
                 assertThat(reply).hasSize(head + value.length + 2);
                 assertThat(Arrays.equals(reply, head, head + value.length, value, 0, value.length))
@@ -160,7 +160,7 @@ class LimitsTest {
     }
 
     @Test
-    void theRouterInAProgramIsNeverClosedForItsMemory() throws Exception {
+    void embeddedRouterClientIsNeverClosedForMemoryUse() throws Exception {
         try (RedisServer other = RedisServer.start()) {
             Path two = Files.writeString(
                     folder.resolve("two.yaml"),
@@ -173,43 +173,43 @@ class LimitsTest {
     }
 
     @Test
-    void idleClients() throws Exception {
+    void handlesManyIdleClients() throws Exception {
         Process idle = java(IdleClients.class, "-Xmx64m", "" + port, "1000");
         assertThat(line(idle)).isEqualTo("open");
         try (TestClient client = new TestClient(port)) {
             for (int i = 0; i < 100; i++) {
-                assertThat(client.ask("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
+                assertThat(client.call("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
             }
-            assertThat(client.ask("CLIENT LIST").lines().filter(line -> line.startsWith("id=")))
+            assertThat(client.call("CLIENT LIST").lines().filter(line -> line.startsWith("id=")))
                     .hasSize(1001);
         }
         assertBounded();
     }
 
     @Test
-    void slowReaders() throws Exception {
+    void handlesSlowReaders() throws Exception {
         servedBesideSlowReaders(50);
     }
 
     @Test
     @Tag("exhaustive")
-    void slowReadersWhoAskForMoreThanThereIsMemory() throws Exception {
+    void handlesSlowReadersWhoseRepliesExceedMemory() throws Exception {
         servedBesideSlowReaders(500);
     }
 
     private void servedBesideSlowReaders(int times) throws IOException {
         try (TestClient client = new TestClient(port)) {
             byte[] value = new byte[16 << 10];
-            assertThat(new String(client.ask(bytes("SET"), bytes("big"), value), StandardCharsets.US_ASCII))
+            assertThat(new String(client.call(bytes("SET"), bytes("big"), value), StandardCharsets.US_ASCII))
                     .isEqualTo("+OK\r\n");
             try (SlowReaders readers = SlowReaders.open(port, 20, "GET big", times)) {
                 for (int i = 0; i < 100; i++) {
-                    assertThat(client.ask("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
+                    assertThat(client.call("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
                 }
                 assertBounded();
                 assertThat(readers.closedByServer()).isZero();
             }
-            assertThat(client.ask("INCR n")).isEqualTo(":101\r\n");
+            assertThat(client.call("INCR n")).isEqualTo(":101\r\n");
         }
     }
 }

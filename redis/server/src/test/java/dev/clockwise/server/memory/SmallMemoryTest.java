@@ -89,7 +89,7 @@ class SmallMemoryTest {
     }
 
     private static byte[] set(String key, int bytes) {
-        return TestClient.request(TestClient.words("SET " + key + " " + "v".repeat(bytes)));
+        return TestClient.request(TestClient.splitArguments("SET " + key + " " + "v".repeat(bytes)));
     }
 
     /** The beginning of the next reply. */
@@ -116,7 +116,7 @@ class SmallMemoryTest {
 
     @ParameterizedTest(name = "half-sent requests of {0} MiB")
     @ValueSource(ints = {1, 20})
-    void halfSentRequests(int mebibytes) throws IOException {
+    void survivesHalfSentRequests(int mebibytes) throws IOException {
         byte[] whole = set("half", mebibytes * MIB);
         byte[] begin = Arrays.copyOf(whole, whole.length - 2);
         for (int i = 0; i < 400 / mebibytes; i++) {
@@ -134,7 +134,7 @@ class SmallMemoryTest {
     @ParameterizedTest(name = "half-sent requests of {0} KB")
     @ValueSource(ints = {20, 60, 100})
     @Tag("exhaustive")
-    void thousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
+    void survivesThousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
         byte[] whole = set("half", kilobytes * 1000);
         byte[] begin = Arrays.copyOf(whole, whole.length - 2);
         for (int i = 0; i < 110_000 / kilobytes; i++) {
@@ -162,7 +162,7 @@ class SmallMemoryTest {
     /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
     @Test
     @Tag("exhaustive")
-    void keysOfManyNodesThatAreDown() throws Exception {
+    void survivesRequestsForManyDownNodes() throws Exception {
         List<Integer> ports = new ArrayList<>(List.of(a.port()));
         ports.addAll(FreePorts.take(5));
         topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
@@ -172,7 +172,7 @@ class SmallMemoryTest {
         List<String> keys = Stream.of("b", "c", "d", "e", "f").map(this::keyOf).toList();
         for (String key : keys) {
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> client.ask("GET " + key).equals("$-1\r\n"));
+                    .until(() -> client.call("GET " + key).equals("$-1\r\n"));
         }
         for (String key : keys) {
             String name = "{" + key + "}" + "k".repeat(200_000);
@@ -186,18 +186,18 @@ class SmallMemoryTest {
     }
 
     @Test
-    void queuedTransactions() throws IOException {
-        byte[] echo = TestClient.request(TestClient.words("ECHO " + "v".repeat(1_000_000)));
+    void survivesQueuedTransactions() throws IOException {
+        byte[] echo = TestClient.request(TestClient.splitArguments("ECHO " + "v".repeat(1_000_000)));
         for (int i = 0; i < 400; i++) {
             TestClient client = client();
-            assertThat(client.ask("MULTI")).isEqualTo(OK);
+            assertThat(client.call("MULTI")).isEqualTo(OK);
             client.send(echo);
             assertThat(read(client)).isEqualTo("+QUEUED\r\n");
         }
         List<TestClient> greedy = List.copyOf(clients);
         othersAreServed();
         for (TestClient client : greedy) {
-            assertThat(client.ask("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
+            assertThat(client.call("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
         }
     }
 
@@ -215,7 +215,7 @@ class SmallMemoryTest {
             assertThat(read(client)).startsWith("-TOOLARGE ");
             assertThat(client.readNumber()).isEqualTo(++count);
         }
-        assertThat(client.ask(TestClient.words("MGET" + both.repeat(15))).length)
+        assertThat(client.call(TestClient.splitArguments("MGET" + both.repeat(15))).length)
                 .isGreaterThan(30 * MIB);
         client.send("EVAL", "return {ok=string.rep('x',40000000)}", "1", keyOf("a"));
         assertThat(read(client)).startsWith("-TOOLARGE ");
@@ -224,7 +224,7 @@ class SmallMemoryTest {
 
     @Test
     @Tag("exhaustive")
-    void whatCanBeWrittenCanBeRead() throws IOException {
+    void largestWritableValueCanBeRead() throws IOException {
         long limit = 0;
         for (int mebibytes : new int[] {34, 60}) {
             TestClient client = client();
@@ -247,7 +247,7 @@ class SmallMemoryTest {
         client.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
         assertThat(read(client) + read(client)).isEqualTo("$-1\r\n$-1\r\n");
         client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
-        assertThat(client().ask("BLPOP done{k} 0")).startsWith("*2");
+        assertThat(client().call("BLPOP done{k} 0")).startsWith("*2");
         assertThat(read(client)).startsWith("$");
         for (int i = 1; i < 6; i++) {
             assertThat(read(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
@@ -265,13 +265,13 @@ class SmallMemoryTest {
         writeAndRead(writer, key, 20 * MIB);
         TestClient client = newClient ? client() : writer;
         for (int i = 0; i < 200; i++) {
-            client.ask("PING");
+            client.call("PING");
         }
         try (TestClient direct = a.connect()) {
-            direct.ask("CONFIG RESETSTAT");
+            direct.call("CONFIG RESETSTAT");
             client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
-            await().until(() -> direct.ask("INFO commandstats").contains("cmdstat_get:")
-                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+            await().until(() -> direct.call("INFO commandstats").contains("cmdstat_get:")
+                    && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
         }
         for (int i = 0; i < 6; i++) {
             assertThat(read(client)).startsWith("$" + 20 * MIB);
@@ -287,9 +287,9 @@ class SmallMemoryTest {
         int part = 20 * MIB;
         byte[] expected = new byte[part];
         expected[part - 1] = 1;
-        client.ask("SETRANGE " + key + " " + (part - 1) + " \1");
-        client.ask("SETBIT " + key + " " + (16L * part - 1) + " 1");
-        client.ask("APPEND " + key + " " + new String(expected, ISO_8859_1));
+        client.call("SETRANGE " + key + " " + (part - 1) + " \1");
+        client.call("SETBIT " + key + " " + (16L * part - 1) + " 1");
+        client.call("APPEND " + key + " " + new String(expected, ISO_8859_1));
         client.send("GET", key);
         othersAreServed();
         assertThat(read(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
@@ -301,8 +301,8 @@ class SmallMemoryTest {
 
     @Test
     @Tag("exhaustive")
-    void commandsThatBlock() throws IOException {
-        byte[] request = TestClient.request(TestClient.words("BLPOP {k}" + "k".repeat(6 * MIB) + " 0"));
+    void survivesBlockingCommands() throws IOException {
+        byte[] request = TestClient.request(TestClient.splitArguments("BLPOP {k}" + "k".repeat(6 * MIB) + " 0"));
         for (int i = 0; i < 50; i++) {
             client().send(request);
         }
@@ -310,7 +310,7 @@ class SmallMemoryTest {
     }
 
     @Test
-    void repliesThatNobodyReads() throws IOException {
+    void survivesUnreadReplies() throws IOException {
         writeAndRead(client(), keyOf("a"), 10 * MIB);
         for (int i = 0; i < 40; i++) {
             client().send("GET", keyOf("a"));
@@ -319,7 +319,7 @@ class SmallMemoryTest {
     }
 
     @Test
-    void requestsForANodeThatHangs() throws Exception {
+    void survivesRequestsForAHungNode() throws Exception {
         byte[] request = set(keyOf("b"), MIB);
         b.signal("STOP");
         for (int i = 0; i < 400; i++) {
@@ -346,7 +346,7 @@ class SmallMemoryTest {
 
     @Test
     @Tag("exhaustive")
-    void aMillionRequestsBeforeTheFirstReplyIsRead() throws IOException {
+    void servesAMillionPipelinedRequests() throws IOException {
         TestClient client = sendGets(1000);
         long bytes = 0;
         for (int i = 0; i < 1_000_000; i++) {
@@ -356,7 +356,7 @@ class SmallMemoryTest {
     }
 
     @Test
-    void fiveMillionAreRefusedInWords() throws IOException {
+    void fiveMillionPipelinedRequestsGetAnError() throws IOException {
         TestClient client = sendGets(5000);
         String reply = read(client);
         while (reply.startsWith("$100\r\n")) {
@@ -370,24 +370,24 @@ class SmallMemoryTest {
     void aFenceThatIsTooLargeToReadIsCorrected() throws IOException {
         TestClient client = client();
         String key = keyOf("a");
-        assertThat(client.ask("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key))
+        assertThat(client.call("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key))
                 .startsWith(":");
-        client.ask("HELLO 3"); // this needs a new connection, which reads the fence
-        await().untilAsserted(() -> assertThat(client.ask("SET " + key + " v")).isEqualTo(OK));
+        client.call("HELLO 3"); // this needs a new connection, which reads the fence
+        await().untilAsserted(() -> assertThat(client.call("SET " + key + " v")).isEqualTo(OK));
     }
 
     private List<TestClient> subscribers(int count, String command) throws IOException {
         List<TestClient> all = new ArrayList<>();
         while (all.size() < count) {
             TestClient client = client();
-            assertThat(client.ask(command)).endsWith(":1\r\n");
+            assertThat(client.call(command)).endsWith(":1\r\n");
             all.add(client);
         }
         return all;
     }
 
     private static void publish(TestClient client, String channel, int bytes) throws IOException {
-        assertThat(client.ask("PUBLISH " + channel + " " + "v".repeat(bytes))).startsWith(":");
+        assertThat(client.call("PUBLISH " + channel + " " + "v".repeat(bytes))).startsWith(":");
     }
 
     @Test
@@ -421,7 +421,7 @@ class SmallMemoryTest {
     }
 
     @Test
-    void messagesThatNobodyReads() throws IOException {
+    void survivesUnreadPubSubMessages() throws IOException {
         subscribers(16, "SUBSCRIBE news");
         TestClient reader = subscribers(1, "SUBSCRIBE news").get(0);
         TestClient publisher = client();
@@ -440,7 +440,7 @@ class SmallMemoryTest {
             writeAndRead(client, keyOf("a"), MIB);
             writeAndRead(client, keyOf("b"), MIB + 1);
             for (int i = 0; i < 200; i++) {
-                client.ask("PING"); // after small replies, the router sends many commands at once
+                client.call("PING"); // after small replies, the router sends many commands at once
             }
             String reads = "GET <a>\r\nGET <b>\r\nMGET <a> <b>\r\n"
                     .replace("<a>", keyOf("a"))
@@ -449,7 +449,7 @@ class SmallMemoryTest {
             socket.shutdownOutput();
             // The node has sent all that it was asked for, and the client has read nothing.
             await().until(() -> OnTwoServers.count(direct, "cmdstat_mget") > 0
-                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+                    && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
             for (int i = 0; i < 40; i++) {
                 assertThat(read(client)).startsWith("$" + MIB);
                 assertThat(read(client)).startsWith("$" + (MIB + 1));
@@ -461,7 +461,7 @@ class SmallMemoryTest {
     }
 
     @Test
-    void whatOtherCommandsWriteCanBeRead() throws IOException {
+    void valuesWrittenByOtherCommandsCanBeRead() throws IOException {
         TestClient client = client();
         int parts = 30; // some collectors keep a part of -Xmx for themselves
         String value = "v".repeat(MIB + 30_000);
@@ -472,8 +472,8 @@ class SmallMemoryTest {
                 List.of("MSET " + String.join(" " + value + " ", keys) + " " + value, "MGET " + String.join(" ", keys)),
                 List.of("RPUSH list" + (" " + value).repeat(parts), "LRANGE list 0 -1"),
                 List.of("RPUSH queue " + value.repeat(parts), "BLPOP queue 0"))) {
-            assertThat(client.ask(pair.get(0))).doesNotStartWith("-");
-            byte[] reply = client.ask(TestClient.words(pair.get(1)));
+            assertThat(client.call(pair.get(0))).doesNotStartWith("-");
+            byte[] reply = client.call(TestClient.splitArguments(pair.get(1)));
             assertThat(reply.length).as(pair.get(1)).isGreaterThan(parts * value.length());
         }
     }
@@ -486,7 +486,8 @@ class SmallMemoryTest {
         writeAndRead(client, keyOf("b"), 32_000);
         for (int atA = 50; atA <= 500; atA += 50) {
             String keys = (" " + keyOf("a")).repeat(atA) + (" " + keyOf("b")).repeat(1000 - atA);
-            assertThat(client.ask(TestClient.words("MGET" + keys)).length).isGreaterThan(32_000_000);
+            assertThat(client.call(TestClient.splitArguments("MGET" + keys)).length)
+                    .isGreaterThan(32_000_000);
         }
     }
 }

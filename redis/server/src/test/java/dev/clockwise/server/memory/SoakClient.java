@@ -106,12 +106,12 @@ final class SoakClient implements AutoCloseable {
                 expect(OK, OK, "+QUEUED\r\n", "*1\r\n:" + turns + "\r\n");
             }
             case BLOCKING -> {
-                assertThat(partner.ask("RPUSH " + key + " " + value())).isEqualTo(":1\r\n");
+                assertThat(partner.call("RPUSH " + key + " " + value())).isEqualTo(":1\r\n");
                 expect("*2\r\n" + blob(key) + blob(value()));
             }
             case CHANNEL -> {
                 expect("*3\r\n" + blob("subscribe") + blob(key) + ":1\r\n");
-                assertThat(partner.ask("PUBLISH " + key + " " + value())).isEqualTo(":1\r\n");
+                assertThat(partner.call("PUBLISH " + key + " " + value())).isEqualTo(":1\r\n");
                 expect("*3\r\n" + blob("message") + blob(key) + blob(value()));
             }
             case SLOW_READER -> {
@@ -162,7 +162,7 @@ final class SoakClient implements AutoCloseable {
                 requireOrNodeError(read().replace(ABORTED, "-"), "*2\r\n" + OK + blob(value()));
             }
             default -> {
-                requireOrNodeError(partner.ask("RPUSH " + fresh + " " + value()), ":1\r\n");
+                requireOrNodeError(partner.call("RPUSH " + fresh + " " + value()), ":1\r\n");
                 expectOrNodeError("*2\r\n" + blob(fresh) + blob(value()), "*-1\r\n");
             }
         }

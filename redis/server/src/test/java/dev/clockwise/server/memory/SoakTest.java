@@ -52,7 +52,7 @@ class SoakTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void nobodyIsHurtByAnother(@TempDir Path folder) throws Exception {
+    void concurrentClientsDoNotAffectEachOther(@TempDir Path folder) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
             while (servers.size() < 4) {
@@ -113,7 +113,7 @@ class SoakTest {
             client.close();
         }
         try (TestClient talk = router.talk()) {
-            while (talk.ask("CLIENT LIST")
+            while (talk.call("CLIENT LIST")
                             .lines()
                             .filter(line -> line.startsWith("id="))
                             .count()
@@ -123,7 +123,7 @@ class SoakTest {
             int left = router.usedMebibytes();
             System.out.println("soak: " + left + " MiB in use after the clients have left");
             assertThat(left).isLessThan(40);
-            assertThat(talk.ask("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
+            assertThat(talk.call("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
                     .as("the new node serves, and there is room")
                     .isEqualTo("+OK\r\n");
         }

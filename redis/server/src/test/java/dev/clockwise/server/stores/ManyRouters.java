@@ -102,7 +102,7 @@ final class ManyRouters implements AutoCloseable {
 
     private void write(Router router) {
         try {
-            String reply = router.client.ask("SET k" + commands.incrementAndGet() % 101 + " v");
+            String reply = router.client.call("SET k" + commands.incrementAndGet() % 101 + " v");
             if (!reply.startsWith("+OK")) {
                 wrongs.add(reply);
             }

@@ -3,8 +3,8 @@ package dev.clockwise.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.Ensemble;
-import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -62,27 +62,27 @@ class ManyRoutersTest {
     }
 
     @Test
-    void changesInZooKeeper() throws Exception {
+    void routersFollowChangesInZooKeeper() throws Exception {
         start("zk");
         fourWritersMakeTwoHundredChangesAndNoneIsLost();
     }
 
     @Test
     @Tag("exhaustive")
-    void changesInEtcd() throws Exception {
+    void routersFollowChangesInEtcd() throws Exception {
         start("etcd");
         fourWritersMakeTwoHundredChangesAndNoneIsLost();
     }
 
     @Test
     @Tag("exhaustive")
-    void faultsOfZooKeeper() throws Exception {
+    void routersSurviveZooKeeperFailures() throws Exception {
         start("zk");
         clientsSeeNoFaultOfTheStore();
     }
 
     @Test
-    void faultsOfEtcd() throws Exception {
+    void routersSurviveEtcdFailures() throws Exception {
         start("etcd");
         clientsSeeNoFaultOfTheStore();
     }
@@ -135,22 +135,22 @@ class ManyRoutersTest {
             ensemble.restart(leader);
             recover(writer, "that member is restarted");
 
-            ensemble.forget();
+            ensemble.invalidateWatches();
             recover(writer, scheme.equals("zk") ? "all sessions expire" : "compacted under the watches");
 
-            proxies.get(0).become(Fault.DEAF);
+            proxies.get(0).setFault(NetworkFault.DEAF);
             recover(writer, "one member goes silent for 10 routers, and stays so");
 
             for (FaultProxy proxy : proxies) {
-                proxy.become(Fault.MUTE);
+                proxy.setFault(NetworkFault.MUTE);
             }
             publish(writer);
             long missed = publish(writer);
             routers.awaitAway(ManyRouters.COUNT / 2, missed);
             routers.assertNothingWentWrong();
-            ensemble.forget();
+            ensemble.invalidateWatches();
             for (FaultProxy proxy : proxies) {
-                proxy.become(Fault.NONE); // Connections that lost bytes stay silent.
+                proxy.setFault(NetworkFault.NONE); // Connections that lost bytes stay silent.
             }
             recover(() -> missed, "10 routers were cut off, and missed two changes");
 

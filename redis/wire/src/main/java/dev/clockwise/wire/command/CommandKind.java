@@ -1,15 +1,15 @@
 package dev.clockwise.wire.command;
 
-/** What a command does to its keys. */
+/** Classifies a command by its effect on keys. */
 public enum CommandKind {
-    /** Reads them; what expires meanwhile, and what a server remembers of its answer, does not count. */
+    /** Only reads keys. Side effects such as lazy expiry or cached results do not count as writes. */
     READ,
-    /** Gives them values that do not depend on those they had. */
+    /** Sets keys to values that do not depend on their previous values. */
     OVERWRITE,
-    /** Changes them in another way, or may. */
+    /** May modify keys in any other way. */
     MODIFY,
-    /** Removes them; all there are where it names none. */
+    /** Deletes the given keys, or all keys if the command takes none. */
     DELETE,
-    /** Neither names keys nor changes any. */
+    /** Takes no keys and changes none. */
     KEYLESS
 }

@@ -6,50 +6,54 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command, or a subcommand of one: what it does to which keys, and how it is served. Immutable, and thread-safe.
+ * Describes a Redis command or subcommand: where its keys are, what it does to them, and how the router handles it.
+ * Immutable and thread-safe.
  */
 public final class CommandSpec {
 
-    /** What {@link #keys} answers where keys cannot be known. */
+    /** Returned by {@link #keys} if the keys cannot be determined. */
     public static final int REFUSED = -1;
 
-    private static final Pattern SCRIPTS =
+    private static final Pattern SCRIPT_COMMANDS =
             Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
-    private static final String CONFLICT = "' say differently";
+    private static final String CONFLICT_MARKER = "' disagree about";
 
-    private final ServerCommand facts;
-    private final Handling handling;
+    private final CommandMetadata metadata;
+    private final RoutingPolicy policy;
     private final List<KeySpec> keySpecs;
     private final CommandKind kind;
-    private final KeyRule rule;
-    private final KeyCount keyCount;
+    private final KeyFinder keyFinder;
+    private final NumKeysRule numKeysRule;
 
-    /** The argument that is the only key of each request, or 0. */
+    /** The index of the key if every request has exactly one at a fixed position; otherwise 0. */
     private final int onlyKey;
 
     private final int step;
     private final int firstChannel;
-    private final boolean oneChannel;
+    private final boolean singleChannel;
     private final boolean script;
-    private final boolean growing;
+    private final boolean mayGrow;
 
-    CommandSpec(ServerCommand facts, Handling handling) {
-        this.facts = facts;
-        this.handling = handling;
-        this.script = SCRIPTS.matcher(facts.name()).matches();
-        this.growing = facts.flags().contains("denyoom");
-        this.rule = KeyRule.of(facts.name());
-        this.keyCount = KeyCount.of(facts.name());
-        this.keySpecs =
-                facts.keySpecs().stream().filter(spec -> !spec.isOfChannels()).toList();
-        this.onlyKey = rule == KeyRule.SPECS && treatment() != Treatment.REFUSED ? onlyKey(facts.arity()) : 0;
+    CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
+        this.metadata = metadata;
+        this.policy = policy;
+        this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
+        this.mayGrow = metadata.flags().contains("denyoom");
+        this.keyFinder = KeyFinder.of(metadata.name());
+        this.numKeysRule = NumKeysRule.of(metadata.name());
+        this.keySpecs = metadata.keySpecs().stream()
+                .filter(spec -> !spec.isChannelSpec())
+                .toList();
+        this.onlyKey = keyFinder == KeyFinder.SPECS && routingMode() != RoutingMode.REFUSED
+                ? findOnlyKey(metadata.arity())
+                : 0;
         this.step = keySpecs.isEmpty() ? 1 : keySpecs.get(0).step();
-        this.kind = handling.kind() != null ? handling.kind() : kindByFlags();
-        this.oneChannel = handling.treatment() == Treatment.CHANNEL;
-        this.firstChannel = oneChannel || handling.treatment() == Treatment.SUBSCRIBE ? 1 : 0;
+        this.kind = policy.kind() != null ? policy.kind() : kindByFlags();
+        this.singleChannel = policy.routingMode() == RoutingMode.CHANNEL;
+        this.firstChannel = singleChannel || policy.routingMode() == RoutingMode.SUBSCRIBE ? 1 : 0;
     }
 
-    private int onlyKey(int arity) {
+    private int findOnlyKey(int arity) {
         boolean single = keySpecs.size() == 1 && keySpecs.get(0).isSingle();
         return single && keySpecs.get(0).from() < Math.abs(arity)
                 ? keySpecs.get(0).from()
@@ -60,202 +64,210 @@ public final class CommandSpec {
         if (keySpecs.isEmpty()) {
             return CommandKind.KEYLESS;
         }
-        return facts.flags().contains("readonly") ? CommandKind.READ : CommandKind.MODIFY;
+        return metadata.flags().contains("readonly") ? CommandKind.READ : CommandKind.MODIFY;
     }
 
-    /** Its name in lower case; a subcommand's behind its container's and a bar, as in {@code client|list}. */
+    /** Returns the lowercase name. A subcommand is qualified by its parent, as in {@code client|list}. */
     public String name() {
-        return facts.name();
+        return metadata.name();
     }
 
-    /** How many arguments it has, its name among them; if negative, that many or more. */
+    /** Returns the number of arguments, including the command name. A negative value -n means at least n. */
     public int arity() {
-        return facts.arity();
+        return metadata.arity();
     }
 
-    /** What it does to its keys; of a command whose options decide, see {@link #kind(Request)}. */
+    /** Returns the command's effect on keys. Use {@link #kind(Request)} to take options into account. */
     public CommandKind kind() {
         return kind;
     }
 
-    /** What a request of it does to its keys: a SET that depends on the key's value, or returns it, modifies it. */
+    /**
+     * Returns a request's effect on keys. A SET that depends on or returns the existing value counts as {@code MODIFY}.
+     */
     public CommandKind kind(Request request) {
         if (kind != CommandKind.OVERWRITE || !name().equals("set")) {
             return kind;
         }
-        for (int i = 3; i < request.arguments(); i++) {
-            if (request.is(i, "nx") || request.is(i, "xx") || request.is(i, "get") || request.is(i, "keepttl")) {
+        for (int i = 3; i < request.argumentCount(); i++) {
+            if (request.argumentEquals(i, "nx")
+                    || request.argumentEquals(i, "xx")
+                    || request.argumentEquals(i, "get")
+                    || request.argumentEquals(i, "keepttl")) {
                 return CommandKind.MODIFY;
             }
         }
         return kind;
     }
 
-    /**
-     * What a router does with a request that is {@link #accepts accepted}; of a command whose options decide, see
-     * {@link #treatment(Request)}.
-     */
-    public Treatment treatment() {
-        return handling.treatment();
+    /** Returns how the router handles this command. Use {@link #routingMode(Request)} to take options into account. */
+    public RoutingMode routingMode() {
+        return policy.routingMode();
     }
 
-    /** What a router does with a request of it: XREAD blocks only if it is asked to. */
-    public Treatment treatment(Request request) {
-        return handling.treatment() == Treatment.KEYED && rule.blocks(request)
-                ? Treatment.BLOCKING
-                : handling.treatment();
+    /** Returns how the router handles a request. For example, XREAD blocks only with the BLOCK option. */
+    public RoutingMode routingMode(Request request) {
+        return policy.routingMode() == RoutingMode.KEYED && keyFinder.blocks(request)
+                ? RoutingMode.BLOCKING
+                : policy.routingMode();
     }
 
-    /** Whether it may make a key larger. A full server refuses such commands. */
+    /** Returns whether the command may increase memory use. A server that is out of memory rejects such commands. */
     public boolean mayGrow() {
-        return growing;
+        return mayGrow;
     }
 
-    /** Whether it loads or runs a script or a function. */
+    /** Returns whether the command loads or runs a script or function. */
     public boolean isScript() {
         return script;
     }
 
-    /** How the replies become one, where several nodes give one. */
-    public Gather gather() {
-        return handling.gather();
+    /** Returns how replies from several nodes are combined. */
+    public ReplyAggregation aggregation() {
+        return policy.aggregation();
     }
 
-    /** What its users should know; of a refused command, the reason. Can be empty. */
+    /** Returns a usage note or, for an unsupported command, the reason. May be empty. */
     public String note() {
-        return handling.note();
+        return policy.note();
     }
 
-    /** What a client gets as an error that sends a refused command. */
-    public String refusal() {
+    /** Returns the error reply for an unsupported command. */
+    public String refusalError() {
         return "ERR command '" + name() + "' is refused: " + note();
     }
 
-    /** Whether a request may have this many arguments, the name among them. */
+    /** Returns whether the argument count, including the command name, is valid. */
     public boolean accepts(int arguments) {
         return arity() < 0 ? arguments >= -arity() : arguments == arity();
     }
 
-    /** What a client gets as an error where {@link #accepts} says no. */
+    /** Returns the error reply for an invalid argument count. */
     public String arityError() {
         String prefix = name().equals("exec") ? "EXECABORT Transaction discarded because of: " : "ERR ";
         return prefix + "wrong number of arguments for '" + name() + "' command";
     }
 
-    /** The argument that is the only key of every request, or 0: the fast way to the keys of most. */
+    /**
+     * Returns the index of the key if every request has exactly one at a fixed position, otherwise 0. This is the fast
+     * path for most commands.
+     */
     public int onlyKey() {
         return onlyKey;
     }
 
-    /** How many arguments belong to each key of a command that is split: the key, and those behind it. */
+    /** Returns the number of arguments per key, including the key itself (2 for MSET). */
     public int step() {
         return step;
     }
 
     /**
-     * Finds which arguments of a request are keys, in the order in which they stand. O(arguments), without allocation
-     * as long as all is well.
+     * Finds the key arguments of a request, in order. O(arguments); does not allocate for a valid request.
      *
-     * @param request with a number of arguments that is {@link #accepts accepted}
-     * @param into gets the keys, and loses those it had; or gets an error for the client
-     * @return how many keys there are, or {@link #REFUSED}
+     * @param request a request with a {@link #accepts valid} argument count
+     * @param positions cleared, then filled with the key indexes or an error for the client
+     * @return the number of keys, or {@link #REFUSED}
      */
-    public int keys(Request request, KeyPositions into) {
-        into.clear();
+    public int keys(Request request, KeyPositions positions) {
+        positions.clear();
         if (onlyKey > 0) {
-            into.add(onlyKey);
+            positions.add(onlyKey);
             return 1;
         }
-        if (treatment() == Treatment.REFUSED) {
-            into.refuse(refusal());
+        if (routingMode() == RoutingMode.REFUSED) {
+            positions.reject(refusalError());
         } else {
-            rule.find(this, request, into);
+            keyFinder.find(this, request, positions);
         }
-        return into.error() == null ? into.size() : REFUSED;
+        return positions.error() == null ? positions.size() : REFUSED;
     }
 
     /**
-     * Finds which arguments of a request are channels or patterns of channels.
+     * Finds the channel or channel pattern arguments of a request.
      *
-     * @param request with a number of arguments that is {@link #accepts accepted}
-     * @return how many there are; 0 for other commands
+     * @param request a request with a {@link #accepts valid} argument count
+     * @return the number of channels, or 0 if the command takes none
      */
-    public int channels(Request request, KeyPositions into) {
-        into.clear();
+    public int channels(Request request, KeyPositions positions) {
+        positions.clear();
         if (firstChannel > 0) {
-            int end = oneChannel ? firstChannel + 1 : request.arguments();
+            int end = singleChannel ? firstChannel + 1 : request.argumentCount();
             for (int i = firstChannel; i < end; i++) {
-                into.add(i);
+                positions.add(i);
             }
         }
-        return into.size();
+        return positions.size();
     }
 
     /**
-     * This command where another node says something of it too: itself if that is the same.
+     * Reconciles this spec with another node's description of the same command. Returns this spec if they agree.
      *
-     * @param first the node that taught this
-     * @param second the node that taught the other facts
+     * @param firstNode the node that reported this spec
+     * @param secondNode the node that reported {@code other}
      */
-    CommandSpec agreedWith(ServerCommand other, Handling handled, String first, String second) {
+    CommandSpec reconcile(CommandMetadata other, RoutingPolicy otherPolicy, String firstNode, String secondNode) {
         if (isInConflict()) {
             return this;
         }
-        CommandSpec theirs = new CommandSpec(other, handled);
-        if (!places().equals(theirs.places()) || treatment() != theirs.treatment()) {
+        CommandSpec otherSpec = new CommandSpec(other, otherPolicy);
+        if (!keyLocations().equals(otherSpec.keyLocations()) || routingMode() != otherSpec.routingMode()) {
             return new CommandSpec(
-                    facts, Handling.refusal("nodes '" + first + "' and '" + second + CONFLICT + " where its keys are"));
+                    metadata,
+                    RoutingPolicy.refused(
+                            "nodes '" + firstNode + "' and '" + secondNode + CONFLICT_MARKER + " where its keys are"));
         }
-        boolean bothRead = kind == CommandKind.READ && theirs.kind == CommandKind.READ;
-        CommandSpec stricter = kind == CommandKind.READ && !bothRead ? theirs : this;
+        boolean bothRead = kind == CommandKind.READ && otherSpec.kind == CommandKind.READ;
+        CommandSpec stricter = kind == CommandKind.READ && !bothRead ? otherSpec : this;
         int arity = stricter.arity();
-        int fewest = -Math.min(Math.abs(arity()), Math.abs(theirs.arity()));
-        if (arity() != theirs.arity() && arity != fewest) {
-            return new CommandSpec(stricter.facts.withArity(fewest), stricter.handling);
+        int lenientArity = -Math.min(Math.abs(arity()), Math.abs(otherSpec.arity()));
+        if (arity() != otherSpec.arity() && arity != lenientArity) {
+            return new CommandSpec(stricter.metadata.withArity(lenientArity), stricter.policy);
         }
         return stricter;
     }
 
-    /** This command with the options that a newer server has added, such as WITHSCORE of ZRANK. Its keys must be the same. */
-    CommandSpec withOptionsOf(ServerCommand newer) {
+    /**
+     * Relaxes the arity to allow options added by a newer server, such as ZRANK's WITHSCORE, provided that the key
+     * positions are the same.
+     */
+    CommandSpec withOptionsOf(CommandMetadata newer) {
         boolean takesMore = arity() > 0 && newer.arity() == -arity() && !keySpecs.isEmpty();
-        return takesMore && places().equals(new CommandSpec(newer, handling).places())
-                ? new CommandSpec(facts.withArity(newer.arity()), handling)
+        return takesMore && keyLocations().equals(new CommandSpec(newer, policy).keyLocations())
+                ? new CommandSpec(metadata.withArity(newer.arity()), policy)
                 : this;
     }
 
     private boolean isInConflict() {
-        return treatment() == Treatment.REFUSED && note().contains(CONFLICT);
+        return routingMode() == RoutingMode.REFUSED && note().contains(CONFLICT_MARKER);
     }
 
-    /** Where its keys are, whatever is done to them. */
-    private List<KeySpec> places() {
+    /** Returns the key specs without their access flags. */
+    private List<KeySpec> keyLocations() {
         return keySpecs.stream().map(KeySpec::withoutFlags).toList();
     }
 
-    /** Where its keys are, without the places of channels. */
+    /** Returns the key specs, excluding those that describe channels. */
     List<KeySpec> keySpecs() {
         return keySpecs;
     }
 
-    KeyCount keyCount() {
-        return keyCount;
+    NumKeysRule numKeysRule() {
+        return numKeysRule;
     }
 
-    /** The command that this is a subcommand of, or null. */
+    /** Returns the name of the parent command, or null if this is not a subcommand. */
     @Nullable
     String container() {
-        int bar = name().indexOf('|');
-        return bar < 0 ? null : name().substring(0, bar);
+        int separator = name().indexOf('|');
+        return separator < 0 ? null : name().substring(0, separator);
     }
 
-    ServerCommand facts() {
-        return facts;
+    CommandMetadata metadata() {
+        return metadata;
     }
 
-    /** The command and its treatment. */
     @Override
     public String toString() {
-        return name() + " (" + treatment() + ")";
+        return name() + " (" + routingMode() + ")";
     }
 }

@@ -21,25 +21,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that a router knows. Immutable, and thread-safe; some hundred bytes a command.
+ * The commands known to the router. Immutable and thread-safe; uses a few hundred bytes per command.
  *
- * <p>A request is looked at in this order: which command it {@link #find asks for}, else {@link #unknown the error};
- * whether its number of arguments is {@link CommandSpec#accepts accepted}, else {@link CommandSpec#arityError the
- * error}; then its {@link CommandSpec#treatment(Request) treatment}, and the {@link CommandSpec#keys keys} or {@link
- * CommandSpec#channels channels} that this needs.
+ * <p>To process a request:
+ *
+ * <ol>
+ *   <li>Look up its command with {@link #find}, or reply with {@link #unknownCommandError}.
+ *   <li>Check its argument count with {@link CommandSpec#accepts}, or reply with {@link CommandSpec#arityError}.
+ *   <li>Route it according to {@link CommandSpec#routingMode(Request)}, using its {@link CommandSpec#keys keys} or
+ *       {@link CommandSpec#channels channels}.
+ * </ol>
  */
 public final class CommandTable {
 
-    /** How much of a request an error repeats, in bytes. */
-    private static final int SHOWN = 128;
+    /** The maximum number of request bytes quoted in an error. */
+    private static final int MAX_ECHO_BYTES = 128;
 
-    /** So many commands and subcommands are learned at most. */
-    public static final int MOST_LEARNED = 4096;
+    /** The maximum number of commands and subcommands that {@link #learn} adds. */
+    public static final int MAX_LEARNED = 4096;
 
     private final SortedMap<String, CommandSpec> specs;
-    private final Map<String, Handling> handlings;
-    /** For each command that was learned, the node that taught it first. */
-    private final Map<String, String> teachers;
+    private final Map<String, RoutingPolicy> policies;
+    /** For each learned command, the node that first reported it. */
+    private final Map<String, String> reportingNodes;
 
     private final NameTable<Entry> names;
 
@@ -51,25 +55,27 @@ public final class CommandTable {
         static final CommandTable TABLE = load();
 
         private static CommandTable load() {
-            Map<String, Handling> handlings = new HashMap<>();
-            for (String line : lines("treatments.tsv")) {
+            Map<String, RoutingPolicy> policies = new HashMap<>();
+            for (String line : readResourceLines("treatments.tsv")) {
                 String[] fields = line.split("\t", -1);
-                handlings.put(fields[0], Handling.parse(fields));
+                policies.put(fields[0], RoutingPolicy.parse(fields));
             }
-            List<ServerCommand> commands = new ArrayList<>();
-            lines("redis-7.tsv").forEach(line -> commands.add(ServerCommand.parse(line)));
+            List<CommandMetadata> commands = new ArrayList<>();
+            readResourceLines("redis-7.tsv").forEach(line -> commands.add(CommandMetadata.parse(line)));
             SortedMap<String, CommandSpec> specs = new TreeMap<>();
             commands.forEach(
-                    command -> specs.put(command.name(), new CommandSpec(command, handling(handlings, command))));
-            return new CommandTable(specs, handlings, Map.of());
+                    command -> specs.put(command.name(), new CommandSpec(command, policyFor(policies, command))));
+            return new CommandTable(specs, policies, Map.of());
         }
     }
 
     private CommandTable(
-            SortedMap<String, CommandSpec> specs, Map<String, Handling> handlings, Map<String, String> teachers) {
+            SortedMap<String, CommandSpec> specs,
+            Map<String, RoutingPolicy> policies,
+            Map<String, String> reportingNodes) {
         this.specs = Collections.unmodifiableSortedMap(specs);
-        this.handlings = handlings;
-        this.teachers = teachers;
+        this.policies = policies;
+        this.reportingNodes = reportingNodes;
         Map<String, Map<String, CommandSpec>> subcommands = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
             String container = spec.container();
@@ -82,70 +88,70 @@ public final class CommandTable {
         Map<String, Entry> entries = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
             if (spec.container() == null) {
-                Map<String, CommandSpec> below = subcommands.get(spec.name());
-                entries.put(spec.name(), new Entry(spec, below == null ? null : new NameTable<>(below)));
+                Map<String, CommandSpec> children = subcommands.get(spec.name());
+                entries.put(spec.name(), new Entry(spec, children == null ? null : new NameTable<>(children)));
             }
         }
         this.names = new NameTable<>(entries);
     }
 
-    /** The commands of Redis 7. */
+    /** Returns the built-in table of Redis 7 commands. */
     public static CommandTable redis7() {
         return Redis7.TABLE;
     }
 
     /**
-     * This table and the commands of a node that it does not know: those whose keys the node reports are sent to the node
-     * of these, the others are refused by name. The commands of Redis 7 only gain options. Where nodes say differently
-     * where the keys of a learned command are, it is refused by name from then on; where they differ in how many
-     * arguments it has, the fewest that one of them accepts are enough. No more than {@value #MOST_LEARNED} are learned.
+     * Returns a table extended with the additional commands that a node supports, up to {@value #MAX_LEARNED} in total.
      *
-     * @param commandReply a node's reply to COMMAND; where it is an error, or commands in it cannot be understood, these
-     *     stay unknown
-     * @param node the node's id
-     * @return this table if there is nothing to learn
+     * <p>A new command is routed by key if the node reports its key positions, and rejected otherwise. Built-in
+     * commands can only gain options. If nodes disagree about a command's key positions, it is rejected from then on.
+     * If they disagree about its arity, the most lenient applies.
+     *
+     * @param commandReply the node's reply to COMMAND; errors and unparseable entries are ignored
+     * @param node the node id
+     * @return the extended table, or this table if nothing changed
      */
     public CommandTable learn(Value commandReply, String node) {
-        SortedMap<String, CommandSpec> all = new TreeMap<>(specs);
-        Map<String, String> taught = new HashMap<>(teachers);
-        for (ServerCommand command : ServerCommand.all(commandReply)) {
-            if (!mayLearn(command, node, all, taught)) {
-                all.computeIfPresent(command.name(), (name, spec) -> spec.withOptionsOf(command));
+        SortedMap<String, CommandSpec> updated = new TreeMap<>(specs);
+        Map<String, String> reportedBy = new HashMap<>(reportingNodes);
+        for (CommandMetadata command : CommandMetadata.parseAll(commandReply)) {
+            if (!mayLearn(command, node, updated, reportedBy)) {
+                updated.computeIfPresent(command.name(), (name, spec) -> spec.withOptionsOf(command));
                 continue;
             }
-            CommandSpec known = all.get(command.name());
+            CommandSpec known = updated.get(command.name());
             if (known == null) {
-                all.put(command.name(), new CommandSpec(command, handling(handlings, command)));
-                taught.put(command.name(), node);
+                updated.put(command.name(), new CommandSpec(command, policyFor(policies, command)));
+                reportedBy.put(command.name(), node);
             } else {
-                String first = taught.getOrDefault(command.name(), node);
-                all.put(command.name(), known.agreedWith(command, handling(handlings, command), first, node));
+                String firstNode = reportedBy.getOrDefault(command.name(), node);
+                updated.put(command.name(), known.reconcile(command, policyFor(policies, command), firstNode, node));
             }
         }
-        return all.equals(specs) ? this : new CommandTable(all, handlings, taught);
+        return updated.equals(specs) ? this : new CommandTable(updated, policies, reportedBy);
     }
 
     /**
-     * Whether a command may be learned, or learned more of. Subcommands may only be of what had them before, or is new,
-     * for else they would hide arguments of a command without them.
+     * Returns whether a command may be added or updated. A subcommand is allowed only if its parent is new or already
+     * has subcommands, since it would otherwise shadow the parent's first argument.
      */
     private boolean mayLearn(
-            ServerCommand command, String node, Map<String, CommandSpec> all, Map<String, String> taught) {
+            CommandMetadata command, String node, Map<String, CommandSpec> updated, Map<String, String> reportedBy) {
         String name = command.name();
-        // Redis 6.2 lists these words of HTTP. They must stay unknown, so that the router closes a browser that sends
-        // them.
+        // Redis 6.2 lists these HTTP tokens as commands. They must stay unknown so that the router disconnects a
+        // browser that sends them.
         if (name.equals("post") || name.equals("host:")) {
             return false;
         }
-        if (Redis7.TABLE.specs.containsKey(name) || (!all.containsKey(name) && taught.size() >= MOST_LEARNED)) {
+        if (Redis7.TABLE.specs.containsKey(name) || (!updated.containsKey(name) && reportedBy.size() >= MAX_LEARNED)) {
             return false;
         }
-        int bar = name.indexOf('|');
-        if (bar < 0 || all.containsKey(name)) {
+        int separator = name.indexOf('|');
+        if (separator < 0 || updated.containsKey(name)) {
             return true;
         }
-        String container = name.substring(0, bar);
-        boolean isNew = !specs.containsKey(container) && node.equals(taught.get(container));
+        String container = name.substring(0, separator);
+        boolean isNew = !specs.containsKey(container) && node.equals(reportedBy.get(container));
         return isNew || hasSubcommands(container);
     }
 
@@ -154,23 +160,27 @@ public final class CommandTable {
         return specs.containsKey(name) && !rest.isEmpty() && rest.firstKey().startsWith(name + "|");
     }
 
-    /** How many commands and subcommands were learned. */
-    public int learned() {
-        return teachers.size();
+    /** Returns the number of commands and subcommands added by {@link #learn}. */
+    public int learnedCount() {
+        return reportingNodes.size();
     }
 
-    private static Handling handling(Map<String, Handling> handlings, ServerCommand command) {
-        Handling own = handlings.get(command.name());
-        if (own != null) {
-            return own;
+    private static RoutingPolicy policyFor(Map<String, RoutingPolicy> policies, CommandMetadata command) {
+        RoutingPolicy explicit = policies.get(command.name());
+        if (explicit != null) {
+            return explicit;
         }
-        int bar = command.name().indexOf('|');
-        Handling container = bar < 0 ? null : handlings.get(command.name().substring(0, bar));
-        return container != null && container.treatment() == Treatment.REFUSED ? container : Handling.of(command);
+        int separator = command.name().indexOf('|');
+        RoutingPolicy container =
+                separator < 0 ? null : policies.get(command.name().substring(0, separator));
+        return container != null && container.routingMode() == RoutingMode.REFUSED
+                ? container
+                : RoutingPolicy.of(command);
     }
 
     /**
-     * The command or the subcommand that a request asks for, or null. O(bytes of the name), without allocation.
+     * Returns the command or subcommand of a request, or null if it is unknown. Linear in the name length; does not
+     * allocate.
      */
     public @Nullable CommandSpec find(Request request) {
         Entry entry = names.find(request, 0);
@@ -178,60 +188,61 @@ public final class CommandTable {
             return null;
         }
         NameTable<CommandSpec> subcommands = entry.subcommands();
-        return subcommands == null || request.arguments() == 1 ? entry.spec() : subcommands.find(request, 1);
+        return subcommands == null || request.argumentCount() == 1 ? entry.spec() : subcommands.find(request, 1);
     }
 
-    /** The command of this name, such as {@code get} or {@code client|list}; or null. */
+    /** Returns the command with a name such as {@code get} or {@code client|list}, or null if it is unknown. */
     public @Nullable CommandSpec find(String name) {
         return specs.get(name.toLowerCase(Locale.ROOT));
     }
 
-    /** Whether a command does nothing by itself, but has subcommands. */
+    /** Returns whether a command can only be used with a subcommand. */
     boolean isContainer(CommandSpec spec) {
         return hasSubcommands(spec.name()) && !spec.accepts(1);
     }
 
-    /** All commands and subcommands, in the order of their names. */
+    /** Returns all commands and subcommands, sorted by name. */
     public Collection<CommandSpec> specs() {
         return specs.values();
     }
 
-    /** What a client gets as an error whose request asks for a command that is not known, in the words of Redis. */
-    public String unknown(Request request) {
-        String name = shown(request, 0, SHOWN);
+    /** Returns the error reply for an unknown command, worded as in Redis. */
+    public String unknownCommandError(Request request) {
+        String name = argumentPrefix(request, 0, MAX_ECHO_BYTES);
         if (names.find(request, 0) != null) {
             String container = request.argument(0).toString(StandardCharsets.UTF_8);
-            return line("ERR unknown subcommand '" + shown(request, 1, SHOWN) + "'. Try "
+            return toSingleLine("ERR unknown subcommand '" + argumentPrefix(request, 1, MAX_ECHO_BYTES) + "'. Try "
                     + container.toUpperCase(Locale.ROOT) + " HELP.");
         }
         StringBuilder arguments = new StringBuilder();
         int length = 0;
-        for (int i = 1; i < request.arguments() && length < SHOWN; i++) {
-            String argument = shown(request, i, SHOWN - length);
+        for (int i = 1; i < request.argumentCount() && length < MAX_ECHO_BYTES; i++) {
+            String argument = argumentPrefix(request, i, MAX_ECHO_BYTES - length);
             arguments.append('\'').append(argument).append("' ");
             length += argument.getBytes(StandardCharsets.UTF_8).length + 3;
         }
-        return line("ERR unknown command '" + name + "', with args beginning with: " + arguments);
+        return toSingleLine("ERR unknown command '" + name + "', with args beginning with: " + arguments);
     }
 
-    /** The first bytes of an argument, which like those of a string of C end before a zero. */
-    private static String shown(Request request, int argument, int most) {
+    /** Returns the first bytes of an argument, stopping at a NUL byte as a C string would. */
+    private static String argumentPrefix(Request request, int argument, int maxBytes) {
         ByteBuf frame = request.frame();
         int start = request.start(argument);
-        int end = start + Math.min(most, request.length(argument));
+        int end = start + Math.min(maxBytes, request.length(argument));
         int zero = frame.indexOf(start, end, (byte) 0);
         return frame.toString(start, (zero < 0 ? end : zero) - start, StandardCharsets.UTF_8);
     }
 
-    private static String line(String text) {
+    private static String toSingleLine(String text) {
         return text.replace('\r', ' ').replace('\n', ' ');
     }
 
-    /** The lines of a resource beside this class, but for those that begin with a number sign. */
-    private static List<String> lines(String resource) {
+    /** Reads a resource in this package, skipping lines that start with {@code #}. */
+    private static List<String> readResourceLines(String resource) {
         try (InputStream in = CommandTable.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IllegalStateException(resource + " is missing beside " + CommandTable.class.getName());
+                throw new IllegalStateException(
+                        "resource " + resource + " is missing from the package of " + CommandTable.class.getName());
             }
             BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             return reader.lines().filter(line -> !line.startsWith("#")).toList();

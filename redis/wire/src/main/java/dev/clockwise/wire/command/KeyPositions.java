@@ -4,36 +4,36 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which arguments of a request are keys; to be used for one request after another. 4 bytes a key, and at most 64 KiB
- * once the next request is looked at. Not thread-safe.
+ * A reusable list of the argument indexes of a request's keys. Uses 4 bytes per key and retains at most 64 KiB when
+ * reused. Not thread-safe.
  */
 public final class KeyPositions {
 
-    private static final int FEW = 16;
-    private static final int MANY = 1 << 14;
+    private static final int INITIAL_CAPACITY = 16;
+    private static final int MAX_RETAINED_CAPACITY = 1 << 14;
 
-    private int[] arguments = new int[FEW];
+    private int[] arguments = new int[INITIAL_CAPACITY];
     private int size;
     private @Nullable String error;
 
-    /** How many keys there are. */
+    /** Returns the number of keys. */
     public int size() {
         return size;
     }
 
-    /** The argument that is the key of this number, which is from 0 to the size less one. */
-    public int argument(int key) {
-        return arguments[key];
+    /** Returns the argument index of a key, given its zero-based index in this list. */
+    public int argument(int keyIndex) {
+        return arguments[keyIndex];
     }
 
-    /** Why the request has no keys that can be known, in the words that its client is to get; null where it has. */
+    /** Returns the error reply if the keys could not be determined, otherwise null. */
     public @Nullable String error() {
         return error;
     }
 
     void clear() {
-        if (arguments.length > MANY) {
-            arguments = new int[FEW];
+        if (arguments.length > MAX_RETAINED_CAPACITY) {
+            arguments = new int[INITIAL_CAPACITY];
         }
         size = 0;
         error = null;
@@ -46,9 +46,9 @@ public final class KeyPositions {
         arguments[size++] = argument;
     }
 
-    void refuse(String text) {
+    void reject(String message) {
         size = 0;
-        error = text;
+        error = message;
     }
 
     @Override

@@ -7,61 +7,61 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Things by their names in ASCII, which are found in a request's bytes whatever the case of their letters. O(bytes of
- * the name), without allocation. Immutable.
+ * A case-insensitive map from ASCII names to values that is queried directly with a request's bytes. Lookups are linear
+ * in the name length and do not allocate. Immutable.
  */
 final class NameTable<T> {
 
     /* Open addressing; at most half of the places are taken, so that a probe ends. */
     private final byte[][] names;
     private final Object[] values;
-    private final int longest;
+    private final int maxNameLength;
 
     NameTable(Map<String, T> values) {
-        int places = Integer.highestOneBit(Math.max(2, values.size())) * 4;
-        this.names = new byte[places][];
-        this.values = new Object[places];
+        int capacity = Integer.highestOneBit(Math.max(2, values.size())) * 4;
+        this.names = new byte[capacity][];
+        this.values = new Object[capacity];
         int length = 0;
         for (Map.Entry<String, T> entry : values.entrySet()) {
             byte[] name = entry.getKey().getBytes(StandardCharsets.US_ASCII);
             length = Math.max(length, name.length);
             int hash = 0;
             for (byte b : name) {
-                hash = step(hash, b);
+                hash = mix(hash, b);
             }
-            int place = place(hash);
-            while (names[place] != null) {
-                place = (place + 1) & (places - 1);
+            int slot = slotOf(hash);
+            while (names[slot] != null) {
+                slot = (slot + 1) & (capacity - 1);
             }
-            names[place] = name;
-            this.values[place] = entry.getValue();
+            names[slot] = name;
+            this.values[slot] = entry.getValue();
         }
-        longest = length;
+        maxNameLength = length;
     }
 
-    /** What has the name that is an argument of a request, or null. */
+    /** Returns the value whose name equals the given request argument, or null. */
     @SuppressWarnings("unchecked")
     @Nullable
     T find(Request request, int argument) {
         int length = request.length(argument);
-        if (length > longest) {
+        if (length > maxNameLength) {
             return null;
         }
         ByteBuf frame = request.frame();
         int start = request.start(argument);
         int hash = 0;
         for (int i = 0; i < length; i++) {
-            hash = step(hash, lower(frame.getByte(start + i)));
+            hash = mix(hash, lower(frame.getByte(start + i)));
         }
-        for (int place = place(hash); names[place] != null; place = (place + 1) & (names.length - 1)) {
-            if (isAt(names[place], frame, start, length)) {
-                return (T) values[place];
+        for (int slot = slotOf(hash); names[slot] != null; slot = (slot + 1) & (names.length - 1)) {
+            if (matches(names[slot], frame, start, length)) {
+                return (T) values[slot];
             }
         }
         return null;
     }
 
-    private static boolean isAt(byte[] name, ByteBuf frame, int start, int length) {
+    private static boolean matches(byte[] name, ByteBuf frame, int start, int length) {
         if (name.length != length) {
             return false;
         }
@@ -73,11 +73,11 @@ final class NameTable<T> {
         return true;
     }
 
-    private static int step(int hash, byte b) {
+    private static int mix(int hash, byte b) {
         return hash * 31 + b;
     }
 
-    private int place(int hash) {
+    private int slotOf(int hash) {
         return (((hash ^ (hash >>> 15)) * 0x9E3779B9) >>> 8) & (names.length - 1);
     }
 

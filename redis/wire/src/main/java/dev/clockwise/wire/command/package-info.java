@@ -1,8 +1,8 @@
 /**
- * The commands of Redis. Begin at {@code CommandTable}: it finds the {@code CommandSpec} of a request. A spec joins
- * what Redis says of a command ({@code ServerCommand}) with what we decided ({@code Handling}). {@code KeySpec} and
- * {@code KeyRule} find the keys. {@code Treatment} says where a request goes, and {@code Gather} says how several
- * replies become one.
+ * Redis command metadata. Start with {@code CommandTable}, which finds the {@code CommandSpec} for a request. A spec
+ * combines what Redis reports ({@code CommandMetadata}) with the router's own {@code RoutingPolicy}. {@code KeySpec}
+ * and {@code KeyFinder} locate the keys, {@code RoutingMode} determines where a request goes, and
+ * {@code ReplyAggregation} determines how replies are combined.
  */
 @NullMarked
 package dev.clockwise.wire.command;

@@ -3,8 +3,8 @@ package dev.clockwise.wire.reply;
 import java.util.List;
 
 /**
- * One connection in a reply to {@code CLIENT LIST} or {@code CLIENT INFO}. Fields are parsed on demand, because a server may list
- * thousands of connections. A missing field is empty, or 0.
+ * One connection in a reply to {@code CLIENT LIST} or {@code CLIENT INFO}. Fields are parsed on demand, because a
+ * server may list thousands of connections. A missing field reads as an empty string or 0.
  */
 public record ClientEntry(String line) {
     /** Parses the text of a reply. Lines that describe no connection are skipped. */

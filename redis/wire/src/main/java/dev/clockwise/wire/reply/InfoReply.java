@@ -54,7 +54,10 @@ public record InfoReply(Map<String, String> fields) {
         return firstNumber(text(field));
     }
 
-    /** Returns the id that the server has until it restarts. Its length is limited, because it is stored in the fence. */
+    /**
+     * Returns the server's run id, which changes on every restart. It is truncated to 64 characters because it is
+     * stored in the fence key.
+     */
     public Optional<String> runId() {
         Matcher id = RUN_ID.matcher(text("run_id"));
         return id.lookingAt() ? Optional.of(id.group()) : Optional.empty();

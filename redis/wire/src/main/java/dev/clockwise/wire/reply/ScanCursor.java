@@ -34,7 +34,7 @@ public final class ScanCursor {
 
     /** Returns the command that reads the next page of about {@code count} elements. */
     public byte[][] nextCommand(int count) {
-        return Words.command(prefix, cursor, "COUNT", count);
+        return RespConversions.command(prefix, cursor, "COUNT", count);
     }
 
     /**

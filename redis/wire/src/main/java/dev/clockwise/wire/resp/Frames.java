@@ -3,16 +3,22 @@ package dev.clockwise.wire.resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Takes whole frames from what has arrived. Stateless. */
+/** Extracts complete RESP frames from a receive buffer. Stateless. */
 final class Frames {
-    /** Frames of up to so many bytes are copied to the heap. That is cheaper than a counted slice of a pooled buffer. */
-    private static final int SMALL = 2 << 10;
+    /**
+     * Frames up to this size are copied to the heap, which is cheaper than a reference-counted slice of a pooled
+     * buffer.
+     */
+    private static final int MAX_HEAP_COPY_BYTES = 2 << 10;
 
     private Frames() {}
 
-    /** The next bytes, which the caller owns. They keep at most twice their size in memory. */
+    /**
+     * Consumes {@code length} bytes and returns them in a buffer that the caller owns. The buffer retains at most twice
+     * that much memory.
+     */
     static ByteBuf take(ByteBuf in, int length) {
-        if (length <= SMALL) {
+        if (length <= MAX_HEAP_COPY_BYTES) {
             ByteBuf copy = new UnpooledHeapByteBuf(in.alloc(), length, length);
             in.readBytes(copy.array(), 0, length);
             return copy.writerIndex(length);
@@ -23,10 +29,10 @@ final class Frames {
     }
 
     /**
-     * Reads a line of one to four digits that begins with {@code type}, such as {@code $64}, from its first eight bytes.
-     * Returns its number times eight, plus its length; -1 for any other line, and for the number 0.
+     * Parses a header of one to four digits, such as {@code $64}, from eight little-endian bytes. Returns
+     * {@code number * 8 + headerLength}, or -1 if the type differs, the number is 0, or the line has another form.
      */
-    static int shortLine(long head, char type) {
+    static int parseShortHeader(long head, char type) {
         if ((byte) head != type || (byte) (head >>> 8) == '0') {
             return -1;
         }
@@ -37,6 +43,6 @@ final class Frames {
             number = 10 * number + (byte) rest - '0';
             digits++;
         }
-        return digits > 0 && (short) rest == LineScan.CR_LF ? (number << 3) + digits + 3 : -1;
+        return digits > 0 && (short) rest == LineScanner.CR_LF ? (number << 3) + digits + 3 : -1;
     }
 }

@@ -6,96 +6,96 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The words of an inline command, such as a person types: parted by blanks, in double quotes with escapes ({@code \n},
- * {@code \x0a}), or in single quotes, where only {@code \'} is one. Redis, whose rules these are, cuts lines at zero
- * bytes; here they are refused.
+ * Splits an inline command, as typed in a terminal, into arguments using the rules of Redis. Arguments are separated by
+ * whitespace. Double quotes allow escapes such as {@code \n} and {@code \x0a}; single quotes allow only {@code \'}.
+ * Redis truncates a line at a NUL byte, whereas this class rejects it.
  */
 final class InlineCommand {
 
     private final byte[] line;
-    private int at;
+    private int position;
 
     private InlineCommand(byte[] line) {
         this.line = line;
     }
 
     /**
-     * The words of a line.
+     * Splits a line into arguments.
      *
-     * @throws ProtocolException if a quote is not closed, or not followed by a blank, or a byte is zero
+     * @throws ProtocolException if a quote is unclosed or not followed by whitespace, or the line contains a NUL byte
      */
-    static byte[][] words(byte[] line) {
+    static byte[][] split(byte[] line) {
         for (byte b : line) {
             if (b == 0) {
                 throw new ProtocolException("a zero byte in an inline request");
             }
         }
-        InlineCommand command = new InlineCommand(line);
-        List<byte[]> words = new ArrayList<>();
-        for (command.skipBlanks(); command.at < line.length; command.skipBlanks()) {
-            words.add(command.word());
+        InlineCommand parser = new InlineCommand(line);
+        List<byte[]> arguments = new ArrayList<>();
+        for (parser.skipWhitespace(); parser.position < line.length; parser.skipWhitespace()) {
+            arguments.add(parser.readArgument());
         }
-        return words.toArray(byte[][]::new);
+        return arguments.toArray(byte[][]::new);
     }
 
-    private void skipBlanks() {
-        while (at < line.length && isBlank(line[at])) {
-            at++;
+    private void skipWhitespace() {
+        while (position < line.length && isWhitespace(line[position])) {
+            position++;
         }
     }
 
-    private static boolean isBlank(byte b) {
+    private static boolean isWhitespace(byte b) {
         return b == ' ' || (b >= '\t' && b <= '\r');
     }
 
-    /** Whether a word without quotes ends here: not at every blank, for in Redis vertical tabs and form feeds are of it. */
-    private static boolean isEnd(byte b) {
-        return isBlank(b) && b != 0x0b && b != '\f';
+    /** Returns whether a byte ends an unquoted argument. As in Redis, vertical tab and form feed do not. */
+    private static boolean endsArgument(byte b) {
+        return isWhitespace(b) && b != 0x0b && b != '\f';
     }
 
-    private byte[] word() {
-        ByteArrayOutputStream word = new ByteArrayOutputStream();
-        while (at < line.length && !isEnd(line[at])) {
-            byte b = line[at++];
+    private byte[] readArgument() {
+        ByteArrayOutputStream argument = new ByteArrayOutputStream();
+        while (position < line.length && !endsArgument(line[position])) {
+            byte b = line[position++];
             if (b == '"' || b == '\'') {
-                quoted(b, word);
+                readQuoted(b, argument);
                 break;
             }
-            word.write(b);
+            argument.write(b);
         }
-        return word.toByteArray();
+        return argument.toByteArray();
     }
 
-    private void quoted(byte quote, ByteArrayOutputStream word) {
-        while (at < line.length) {
-            byte b = line[at++];
+    private void readQuoted(byte quote, ByteArrayOutputStream argument) {
+        while (position < line.length) {
+            byte b = line[position++];
             if (b == quote) {
-                if (at < line.length && !isBlank(line[at])) {
+                if (position < line.length && !isWhitespace(line[position])) {
                     break;
                 }
                 return;
             }
-            if (b == '\\' && quote == '\'' && at < line.length && line[at] == '\'') {
-                word.write(line[at++]);
-            } else if (b == '\\' && quote == '"' && at < line.length) {
-                escape(word);
+            if (b == '\\' && quote == '\'' && position < line.length && line[position] == '\'') {
+                argument.write(line[position++]);
+            } else if (b == '\\' && quote == '"' && position < line.length) {
+                readEscape(argument);
             } else {
-                word.write(b);
+                argument.write(b);
             }
         }
         throw new ProtocolException("unbalanced quotes in request");
     }
 
-    private void escape(ByteArrayOutputStream word) {
-        byte b = line[at++];
-        int high = b == 'x' && at + 1 < line.length ? Character.digit(line[at], 16) : -1;
-        int low = high < 0 ? -1 : Character.digit(line[at + 1], 16);
+    private void readEscape(ByteArrayOutputStream argument) {
+        byte b = line[position++];
+        int high = b == 'x' && position + 1 < line.length ? Character.digit(line[position], 16) : -1;
+        int low = high < 0 ? -1 : Character.digit(line[position + 1], 16);
         if (low >= 0) {
-            word.write((high << 4) | low);
-            at += 2;
+            argument.write((high << 4) | low);
+            position += 2;
             return;
         }
-        word.write(
+        argument.write(
                 switch (b) {
                     case 'n' -> '\n';
                     case 'r' -> '\r';

@@ -7,19 +7,19 @@ import io.netty.util.ByteProcessor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where replies end, in RESP 2 or 3, without reading the values that they hold.
+ * Splits a RESP2 or RESP3 stream into frames without decoding their values.
  *
- * <p>A frame is one reply, or one push message, with the attributes before it. Many clients share a connection, so the
- * reader takes any depth, any length of a line and any text of a number. Only the bytes of a frame are limited. Streamed
- * types are refused: Redis sends none.
+ * <p>A frame is one reply or push message, including any preceding attributes. Many clients share a connection, so the
+ * reader is lenient: it accepts any nesting depth, line length and number format, and limits only the frame size.
+ * Streamed types are rejected, since Redis never sends them.
  *
- * <p>Bytes may arrive in any pieces: frames and errors are the same. The bytes of blobs are not looked at, and memory is
- * constant. After a breach of the protocol the reader only repeats it. Not thread-safe.
+ * <p>Results do not depend on how the input is fragmented. Bulk string contents are not examined, and memory use is
+ * constant. After a protocol error, every call rethrows it. Not thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP 2 and 3</a>
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class ReplyReader {
 
     /*
@@ -31,168 +31,173 @@ public final class ReplyReader {
      */
 
     private static final int NONE = -1;
-    private static final int FEW = 4;
+    private static final int BULK_SKIP_THRESHOLD = 4;
     private static final int OK_CR = '+' | 'O' << 8 | 'K' << 16 | '\r' << 24;
-    private static final int LONGER_THAN_A_LENGTH = 32;
+    /** The number of bytes of a line that {@link #skip} keeps, which is more than any length header needs. */
+    private static final int KEPT_LINE_BYTES = 32;
 
-    private final int frameBytes;
-    private long lacking = 1;
+    private final int maxFrameBytes;
+    private long pendingValues = 1;
 
-    /** How many bytes of the frame have been understood. */
-    private int at;
+    /** The number of bytes of the current frame parsed so far. */
+    private int parsedBytes;
 
-    /** How many bytes behind {@link #at} were searched for the end of the line. */
-    private int searched;
+    /** The number of bytes after {@link #parsedBytes} already scanned for a line terminator. */
+    private int scannedBytes;
 
-    /** The length of the blob that begins at {@link #at}; {@link #NONE} where a line comes first. */
-    private int blob = NONE;
+    /** The length of the bulk string that starts at {@link #parsedBytes}, or {@link #NONE} if a line comes next. */
+    private int bulkLength = NONE;
 
-    /** Whether the outermost value has begun. Only attributes come before it. */
-    private boolean begun;
+    /** Whether the top-level value has started. Only attributes can precede it. */
+    private boolean valueStarted;
 
     private byte type;
     private @Nullable ProtocolException failure;
 
-    /** A reader at the beginning of a reply. */
+    /** Creates a reader that enforces the given frame size limit. */
     public ReplyReader(Limits limits) {
-        this.frameBytes = limits.frameBytes();
+        this.maxFrameBytes = limits.frameBytes();
     }
 
     /**
-     * The next frame, taken from what has arrived. The caller owns it; null where it has not arrived
-     * whole.
+     * Consumes and returns the next frame, which the caller owns, or returns null if it is incomplete.
      *
-     * @throws ProtocolException if what arrived is no reply, or over a limit
+     * @throws ProtocolException if the input is malformed or exceeds the limit
      */
     public @Nullable ByteBuf read(ByteBuf in) {
-        int length = at == 0 && searched == 0 && blob == NONE && lacking == 1 && !begun && failure == null
-                ? usualLength(in)
+        int length = parsedBytes == 0
+                        && scannedBytes == 0
+                        && bulkLength == NONE
+                        && pendingValues == 1
+                        && !valueStarted
+                        && failure == null
+                ? fastPathLength(in)
                 : NONE;
-        length = length < 0 ? length(in) : length;
+        length = length < 0 ? frameLength(in) : length;
         return length < 0 ? null : Frames.take(in, length);
     }
 
-    /** A short cut for OK and for a whole, short blob. Negative for anything else. */
-    private int usualLength(ByteBuf in) {
+    /** Returns the length of {@code +OK} or a complete short bulk string, or a negative value for anything else. */
+    private int fastPathLength(ByteBuf in) {
         int start = in.readerIndex();
-        int available = Math.min(in.writerIndex() - start, frameBytes);
+        int available = Math.min(in.writerIndex() - start, maxFrameBytes);
         if (available >= 5 && in.getIntLE(start) == OK_CR && in.getByte(start + 4) == '\n') {
             type = '+';
             return 5;
         }
-        int line = available < Long.BYTES ? -1 : Frames.shortLine(in.getLongLE(start), '$');
-        int end = (line & 7) + (line >> 3) + 2;
-        if (line < 0 || end > available || in.getShortLE(start + end - 2) != LineScan.CR_LF) {
+        int header = available < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '$');
+        int end = (header & 7) + (header >> 3) + 2;
+        if (header < 0 || end > available || in.getShortLE(start + end - 2) != LineScanner.CR_LF) {
             return NONE;
         }
         type = '$';
         return end;
     }
 
-    /** How many bytes the next frame has, which the caller takes; negative where it has not arrived whole. */
-    int length(ByteBuf in) {
+    /** Returns the length of the next frame, which the caller must consume, or a negative value if it is incomplete. */
+    int frameLength(ByteBuf in) {
         if (failure != null) {
             throw failure;
         }
         try {
-            while (blob == NONE ? readLine(in) : readBlob(in)) {
-                if (lacking == 0) {
-                    int length = at;
-                    at = 0;
-                    lacking = 1;
-                    begun = false;
+            while (bulkLength == NONE ? readLine(in) : readBulk(in)) {
+                if (pendingValues == 0) {
+                    int length = parsedBytes;
+                    parsedBytes = 0;
+                    pendingValues = 1;
+                    valueStarted = false;
                     return length;
                 }
             }
             return NONE;
-        } catch (ProtocolException breach) {
-            failure = breach;
-            throw breach;
+        } catch (ProtocolException e) {
+            failure = e;
+            throw e;
         }
     }
 
-    /** The type of the frame that was read last, behind its attributes: the byte that begins it, such as {@code +}. */
+    /** Returns the type byte of the last frame, such as {@code +}, ignoring attributes. */
     public byte type() {
         return type;
     }
 
-    /** Whether the frame that was read last is out of band, and no reply. */
+    /** Returns whether the last frame was a push message rather than a reply. */
     public boolean isPush() {
         return type == '>';
     }
 
-    /** Whether bytes of a frame have arrived that is not whole. */
-    public boolean isAmidFrame(ByteBuf in) {
-        return at > 0 || in.isReadable();
+    /** Returns whether an incomplete frame has been received. */
+    public boolean hasPartialFrame(ByteBuf in) {
+        return parsedBytes > 0 || in.isReadable();
     }
 
-    /** The frame that has begun has at least so many bytes. */
-    public long expected() {
-        return (long) at + (blob == NONE ? searched : blob + 2);
+    /** Returns a lower bound on the size of the current frame. */
+    public long minFrameBytes() {
+        return (long) parsedBytes + (bulkLength == NONE ? scannedBytes : bulkLength + 2);
     }
 
     /**
-     * Drops most of what has arrived of a frame that is not whole. {@link #read} still finds the end of that frame, but
+     * Discards most of the received bytes of an incomplete frame. {@link #read} still finds the end of that frame, but
      * returns only its tail.
      */
     public void skip(ByteBuf in) {
-        in.skipBytes(at);
-        at = 0;
-        if (blob != NONE) {
-            int dropped = Math.min(blob, in.readableBytes());
+        in.skipBytes(parsedBytes);
+        parsedBytes = 0;
+        if (bulkLength != NONE) {
+            int dropped = Math.min(bulkLength, in.readableBytes());
             in.skipBytes(dropped);
-            blob -= dropped;
-        } else if (searched > LONGER_THAN_A_LENGTH) {
-            // A long line keeps its type and its end.
-            byte first = in.getByte(in.readerIndex());
-            in.skipBytes(searched - LONGER_THAN_A_LENGTH);
-            in.setByte(in.readerIndex(), first);
-            searched = LONGER_THAN_A_LENGTH;
+            bulkLength -= dropped;
+        } else if (scannedBytes > KEPT_LINE_BYTES) {
+            // Keep only the type byte and the tail of a long line.
+            byte typeByte = in.getByte(in.readerIndex());
+            in.skipBytes(scannedBytes - KEPT_LINE_BYTES);
+            in.setByte(in.readerIndex(), typeByte);
+            scannedBytes = KEPT_LINE_BYTES;
         }
     }
 
-    /** Reads a line; false where it has not arrived whole. */
+    /** Parses a line, or returns false if it is incomplete. */
     private boolean readLine(ByteBuf in) {
         int start = in.readerIndex();
-        if (lacking > FEW && searched == 0) {
-            passShortBlobs(in, start);
+        if (pendingValues > BULK_SKIP_THRESHOLD && scannedBytes == 0) {
+            skipShortBulkStrings(in, start);
         }
-        int from = start + at;
+        int from = start + parsedBytes;
         if (from == in.writerIndex()) {
             return false;
         }
-        byte first = in.getByte(from);
-        if ("+-:,(#_$!=*~%|>".indexOf(first) < 0) {
-            throw new ProtocolException("a reply must not begin with " + LineScan.shown(first));
+        byte typeByte = in.getByte(from);
+        if ("+-:,(#_$!=*~%|>".indexOf(typeByte) < 0) {
+            throw new ProtocolException("a reply must not begin with " + LineScanner.describeByte(typeByte));
         }
-        boolean outermost = !begun && lacking == 1 && first != '|';
-        require(first != '>' || outermost, "a push message must not lie in another value");
+        boolean outermost = !valueStarted && pendingValues == 1 && typeByte != '|';
+        require(typeByte != '>' || outermost, "a push message must not be nested in another value");
         int end = lineEnd(in, from);
         if (end < 0) {
             return false;
         }
-        at = end + 2 - start;
+        parsedBytes = end + 2 - start;
         if (outermost) {
-            begun = true;
-            type = first;
+            valueStarted = true;
+            type = typeByte;
         }
-        switch (first) {
-            case '$', '!', '=' -> beginBlob(first, LineScan.length(in, from + 1, end, "bulk length"));
+        switch (typeByte) {
+            case '$', '!', '=' -> startBulk(typeByte, LineScanner.parseLength(in, from + 1, end, "bulk length"));
             case '*', '~', '>', '%', '|' ->
-                beginAggregate(first, LineScan.length(in, from + 1, end, "multibulk length"));
-            default -> lacking--;
+                startAggregate(typeByte, LineScanner.parseLength(in, from + 1, end, "multibulk length"));
+            default -> pendingValues--;
         }
         return true;
     }
 
     /**
-     * A short cut through long lists, with one read for each blob of 1 to 999 bytes. A read has the CR LF behind one value
-     * and the length of the next. All else is left to the usual way, also the last value.
+     * A fast path for long arrays that skips bulk strings of 1 to 999 bytes with one 8-byte read each. That read covers
+     * the trailing CR LF and the next header. Other values, and the last one, use the general path.
      */
-    private void passShortBlobs(ByteBuf in, int start) {
-        int limit = Math.min(in.writerIndex() - start, frameBytes) - Long.BYTES;
-        long head = at <= limit ? in.getLongLE(start + at) : 0;
-        while (lacking > 1 && (byte) head == '$' && (byte) (head >> 8) != '0') {
+    private void skipShortBulkStrings(ByteBuf in, int start) {
+        int limit = Math.min(in.writerIndex() - start, maxFrameBytes) - Long.BYTES;
+        long head = parsedBytes <= limit ? in.getLongLE(start + parsedBytes) : 0;
+        while (pendingValues > 1 && (byte) head == '$' && (byte) (head >> 8) != '0') {
             int length = 0;
             int digits = 0;
             for (head >>>= 8; digits < 3 && (byte) head >= '0' && (byte) head <= '9'; head >>>= 8) {
@@ -200,80 +205,83 @@ public final class ReplyReader {
                 digits++;
             }
             int bytes = 1 + digits + 2 + length;
-            if (digits == 0 || (short) head != LineScan.CR_LF || bytes > limit - at) {
+            if (digits == 0 || (short) head != LineScanner.CR_LF || bytes > limit - parsedBytes) {
                 return;
             }
-            head = in.getLongLE(start + at + bytes);
-            if ((short) head != LineScan.CR_LF) {
+            head = in.getLongLE(start + parsedBytes + bytes);
+            if ((short) head != LineScanner.CR_LF) {
                 return;
             }
             head >>>= 16;
-            at += bytes + 2;
-            lacking--;
+            parsedBytes += bytes + 2;
+            pendingValues--;
         }
     }
 
-    /** The index of the next CR LF; negative until it arrives. An error of Redis may hold a CR or an LF alone. */
+    /**
+     * Returns the index of the next CR LF, or a negative value if it has not arrived. A Redis error may contain a lone
+     * CR or LF.
+     */
     private int lineEnd(ByteBuf in, int from) {
-        int room = frameBytes - at;
-        int available = Math.min(in.writerIndex() - from, room);
-        while (searched < available) {
-            int feed = in.forEachByte(from + searched, available - searched, ByteProcessor.FIND_LF);
-            if (feed >= 0 && in.getByte(feed - 1) == '\r') {
-                searched = 0;
-                return feed - 1;
+        int frameRemaining = maxFrameBytes - parsedBytes;
+        int available = Math.min(in.writerIndex() - from, frameRemaining);
+        while (scannedBytes < available) {
+            int lineFeed = in.forEachByte(from + scannedBytes, available - scannedBytes, ByteProcessor.FIND_LF);
+            if (lineFeed >= 0 && in.getByte(lineFeed - 1) == '\r') {
+                scannedBytes = 0;
+                return lineFeed - 1;
             }
-            searched = feed < 0 ? available : feed + 1 - from;
+            scannedBytes = lineFeed < 0 ? available : lineFeed + 1 - from;
         }
-        if (available == room) {
-            throw LineScan.frameTooLong(frameBytes);
+        if (available == frameRemaining) {
+            throw LineScanner.frameTooLong(maxFrameBytes);
         }
         return NONE;
     }
 
-    private void beginBlob(byte first, long length) {
-        if (length == -1 && first == '$') {
-            lacking--;
+    private void startBulk(byte typeByte, long length) {
+        if (length == -1 && typeByte == '$') {
+            pendingValues--;
             return;
         }
         require(length >= 0, "invalid bulk length");
-        if (length > frameBytes - at - 2L) {
-            throw LineScan.frameTooLong(frameBytes);
+        if (length > maxFrameBytes - parsedBytes - 2L) {
+            throw LineScanner.frameTooLong(maxFrameBytes);
         }
-        blob = (int) length;
+        bulkLength = (int) length;
     }
 
-    /** Goes behind a blob; false where it has not arrived whole. */
-    private boolean readBlob(ByteBuf in) {
-        int start = in.readerIndex() + at;
-        if (in.writerIndex() - start < blob + 2) {
+    /** Skips a bulk string's content, or returns false if it is incomplete. */
+    private boolean readBulk(ByteBuf in) {
+        int start = in.readerIndex() + parsedBytes;
+        if (in.writerIndex() - start < bulkLength + 2) {
             return false;
         }
-        int end = start + blob;
+        int end = start + bulkLength;
         if (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
-            throw new ProtocolException("expected CR LF behind a blob of " + blob + " bytes");
+            throw new ProtocolException("expected CR LF after a bulk string of " + bulkLength + " bytes");
         }
-        at += blob + 2;
-        blob = NONE;
-        lacking--;
+        parsedBytes += bulkLength + 2;
+        bulkLength = NONE;
+        pendingValues--;
         return true;
     }
 
-    private void beginAggregate(byte first, long count) {
-        require(count >= 0 || (count == -1 && first == '*'), "invalid multibulk length");
-        require(count > 0 || first != '>', "a push message must have at least one value");
-        if (count > frameBytes - at) {
-            throw LineScan.frameTooLong(frameBytes);
+    private void startAggregate(byte typeByte, long count) {
+        require(count >= 0 || (count == -1 && typeByte == '*'), "invalid multibulk length");
+        require(count > 0 || typeByte != '>', "a push message must have at least one value");
+        if (count > maxFrameBytes - parsedBytes) {
+            throw LineScanner.frameTooLong(maxFrameBytes);
         }
-        lacking += switch (first) {
+        pendingValues += switch (typeByte) {
             case '|' -> 2 * count;
             case '%' -> 2 * count - 1;
             default -> Math.max(0, count) - 1;
         };
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new ProtocolException(message);
         }
     }

@@ -4,66 +4,66 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A request as it came: a frame of bytes, and where its arguments lie in it. The first argument is the command's name.
- * Whoever has it releases it. Not thread-safe.
+ * A client request: its raw RESP frame and the offsets of its arguments. Argument 0 is the command name. The owner must
+ * call {@link #release}. Not thread-safe.
  *
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class Request {
 
-    private static final int MANY = 512;
+    private static final int TRIM_THRESHOLD = 512;
 
     private final ByteBuf frame;
-    /** Where each argument starts in the frame, and where it ends, by turns. */
+    /** Alternating start and end offsets of the arguments. */
     private int[] bounds;
 
-    private final int arguments;
+    private final int argumentCount;
 
     /**
-     * A request.
+     * Creates a request.
      *
-     * @param frame an array of blobs, which becomes the request's own
-     * @param bounds where each argument starts in the frame, from its reader index on, and where it ends, by turns
-     * @param arguments how many there are
+     * @param frame a RESP array of bulk strings; the request takes ownership of it
+     * @param bounds alternating start and end offsets, relative to the frame's reader index
+     * @param argumentCount the number of arguments
      */
-    Request(ByteBuf frame, int[] bounds, int arguments) {
+    Request(ByteBuf frame, int[] bounds, int argumentCount) {
         this.frame = frame;
         this.bounds = bounds;
-        this.arguments = arguments;
+        this.argumentCount = argumentCount;
     }
 
-    /** The bytes of the whole request: an array of blobs, even if it came as an inline command. */
+    /** Returns the request as a RESP array of bulk strings, even if it arrived as an inline command. */
     public ByteBuf frame() {
         return frame;
     }
 
-    /** How many arguments there are, the name among them; at least 1. */
-    public int arguments() {
-        return arguments;
+    /** Returns the number of arguments including the command name, so at least 1. */
+    public int argumentCount() {
+        return argumentCount;
     }
 
-    /** Where an argument starts in the frame, as an index of its buffer. */
-    public int start(int argument) {
-        return frame.readerIndex() + bounds[2 * argument];
+    /** Returns the absolute index in {@link #frame} at which an argument starts. */
+    public int start(int index) {
+        return frame.readerIndex() + bounds[2 * index];
     }
 
-    /** How many bytes an argument has. */
-    public int length(int argument) {
-        return bounds[2 * argument + 1] - bounds[2 * argument];
+    /** Returns the length of an argument in bytes. */
+    public int length(int index) {
+        return bounds[2 * index + 1] - bounds[2 * index];
     }
 
-    /** An argument, as a slice of the frame that is valid as long as that. */
-    public ByteBuf argument(int argument) {
-        return frame.slice(start(argument), length(argument));
+    /** Returns an argument as a slice that is valid until the frame is released. */
+    public ByteBuf argument(int index) {
+        return frame.slice(start(index), length(index));
     }
 
-    /** Whether an argument is a word of ASCII, whatever the case of its letters. */
-    public boolean is(int argument, String lowerCase) {
-        if (length(argument) != lowerCase.length()) {
+    /** Returns whether an argument equals a lowercase ASCII string, ignoring case. */
+    public boolean argumentEquals(int index, String lowerCase) {
+        if (length(index) != lowerCase.length()) {
             return false;
         }
-        int start = start(argument);
+        int start = start(index);
         for (int i = 0; i < lowerCase.length(); i++) {
             int c = frame.getByte(start + i);
             if ((c >= 'A' && c <= 'Z' ? c | 0x20 : c) != lowerCase.charAt(i)) {
@@ -73,9 +73,12 @@ public final class Request {
         return true;
     }
 
-    /** Frees the places of the arguments, if they are many: they can weigh more than the frame. Then only the frame is of use. */
+    /**
+     * Discards the argument offsets if there are many, since they can use more memory than the frame. The arguments are
+     * then inaccessible.
+     */
     public void trim() {
-        bounds = arguments > MANY ? new int[0] : bounds;
+        bounds = argumentCount > TRIM_THRESHOLD ? new int[0] : bounds;
     }
 
     /** Undoes {@link #trim}. The frame must still be valid. */
@@ -83,10 +86,10 @@ public final class Request {
         if (hasArguments()) {
             return;
         }
-        bounds = new int[2 * arguments];
+        bounds = new int[2 * argumentCount];
         ByteBuf rest = frame.slice();
         rest.skipBytes(rest.bytesBefore((byte) '\n') + 1);
-        for (int i = 0; i < arguments; i++) {
+        for (int i = 0; i < argumentCount; i++) {
             int digits = rest.skipBytes(1).bytesBefore((byte) '\r');
             int length = Integer.parseInt(
                     rest.readCharSequence(digits, StandardCharsets.US_ASCII).toString());
@@ -96,12 +99,12 @@ public final class Request {
         }
     }
 
-    /** Whether its arguments can still be read. */
+    /** Returns whether the arguments are accessible; see {@link #trim}. */
     public boolean hasArguments() {
         return bounds.length > 0;
     }
 
-    /** Lets go of the frame. */
+    /** Releases the frame. */
     public void release() {
         frame.release();
     }

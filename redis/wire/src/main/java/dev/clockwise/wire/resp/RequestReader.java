@@ -8,274 +8,276 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds requests and their arguments: arrays of blobs, or inline commands, which become arrays of blobs.
+ * Parses client requests. A request is a RESP array of bulk strings or an inline command, which is converted to such an
+ * array.
  *
- * <p>The bytes given to it may arrive in any pieces: requests and errors are the same. O(arguments) and the bytes of
- * lines, however few arrive at a time; the bytes of arguments are not looked at. 8 bytes of memory an argument. Breaches
- * of the protocol have the words of Redis, which it says behind {@code ERR Protocol error: }; after one the reader only
- * repeats it. Stricter than Redis, it requires a line feed behind each carriage return, both behind an argument, and
- * inline commands without zero bytes. Not thread-safe.
+ * <p>Results do not depend on how the input is fragmented. Time is linear in the header bytes, argument contents are
+ * not examined, and each argument uses 8 bytes of memory. Error messages match the text that Redis sends after
+ * {@code ERR Protocol error: }. After an error, every call rethrows it.
+ *
+ * <p>Unlike Redis, this reader requires LF after each CR in a header, requires CR LF after each argument, and rejects
+ * NUL bytes in inline commands. Not thread-safe.
  *
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class RequestReader {
 
     private static final int NONE = -1;
-    private static final int FEW = 8;
-    private static final int SHORTEST_ARGUMENT = "$1\r\nk\r\n".length();
+    private static final int INITIAL_ARGUMENT_CAPACITY = 8;
+    private static final int MIN_ARGUMENT_BYTES = "$1\r\nk\r\n".length();
 
-    /** The longest argument of Redis: its {@code proto-max-bulk-len}. */
-    private static final long LONGEST = 512L << 20;
+    /** The default {@code proto-max-bulk-len} of Redis. */
+    private static final long MAX_BULK_BYTES = 512L << 20;
 
-    private static final String COUNT = "multibulk length";
-    private static final String LENGTH = "bulk length";
+    private static final String MULTIBULK_LENGTH = "multibulk length";
+    private static final String BULK_LENGTH = "bulk length";
 
     private final Limits limits;
-    private final LineScan lines;
+    private final LineScanner lines;
 
-    /** How many arguments the array has; {@link #NONE} at the beginning of a request. */
-    private int announced = NONE;
+    /** The argument count from the array header, or {@link #NONE} before the header is read. */
+    private int declaredCount = NONE;
 
-    /** How many of them are known. */
-    private int arguments;
+    /** The number of arguments parsed so far. */
+    private int parsedCount;
 
-    /** Bounds of arguments from the beginning of the request. */
-    private int[] bounds = new int[2 * FEW];
+    /** Alternating start and end offsets of the arguments, relative to the start of the request. */
+    private int[] bounds = new int[2 * INITIAL_ARGUMENT_CAPACITY];
 
-    /** How many bytes of the request have been understood. */
-    private int at;
+    /** The number of bytes of the current request parsed so far. */
+    private int parsedBytes;
 
-    /** The length of the argument that begins at {@link #at}; {@link #NONE} where its line comes first. */
-    private int length = NONE;
+    /** The length of the argument that starts at {@link #parsedBytes}, or {@link #NONE} if its header comes next. */
+    private int bulkLength = NONE;
 
     private @Nullable ProtocolException failure;
 
-    /** A reader at the beginning of a request. */
+    /** Creates a reader that enforces the given limits. */
     public RequestReader(Limits limits) {
         this.limits = limits;
-        this.lines = new LineScan(limits);
+        this.lines = new LineScanner(limits);
     }
 
     /**
-     * The next request, taken from what has arrived; null where it has not
-     * arrived whole.
+     * Consumes and returns the next request, or returns null if it is incomplete.
      *
-     * @throws ProtocolException if what arrived is no request, or over a limit
+     * @throws ProtocolException if the input is malformed or exceeds a limit
      */
     public @Nullable Request read(ByteBuf in) {
         if (failure != null) {
             throw failure;
         }
         try {
-            Request usual = announced == NONE ? readUsual(in) : null;
-            return usual != null ? usual : next(in);
-        } catch (ProtocolException breach) {
-            failure = breach;
-            throw breach;
+            Request request = declaredCount == NONE ? readFastPath(in) : null;
+            return request != null ? request : readIncrementally(in);
+        } catch (ProtocolException e) {
+            failure = e;
+            throw e;
         }
     }
 
-    /** Whether bytes of a request have arrived that is not whole. */
-    public boolean isAmidFrame(ByteBuf in) {
+    /** Returns whether an incomplete request has been received. */
+    public boolean hasPartialFrame(ByteBuf in) {
         return in.isReadable();
     }
 
-    /** The request that has begun has at least so many bytes. */
-    public long expected() {
-        return (long) at + (length == NONE ? 0 : length + 2);
+    /** Returns a lower bound on the size of the current request. */
+    public long minFrameBytes() {
+        return (long) parsedBytes + (bulkLength == NONE ? 0 : bulkLength + 2);
     }
 
-    /** How many bytes the reader needs to remember the arguments of the request that has begun. */
+    /** Returns the memory used for the argument offsets of the current request. */
     public long heldBytes() {
-        return arguments == 0 ? 0 : (long) Integer.BYTES * bounds.length;
+        return parsedCount == 0 ? 0 : (long) Integer.BYTES * bounds.length;
     }
 
-    /** A short cut for a whole request with short length lines. For anything else it returns null and takes nothing. */
-    private @Nullable Request readUsual(ByteBuf in) {
+    /** Parses a complete request with short headers. For anything else, returns null and consumes nothing. */
+    private @Nullable Request readFastPath(ByteBuf in) {
         int start = in.readerIndex();
         int available = Math.min(in.writerIndex() - start, limits.frameBytes());
 
-        int line = available < Long.BYTES || !lines.isFresh() || limits.lineBytes() < Long.BYTES
+        int header = available < Long.BYTES || !lines.isAtLineStart() || limits.lineBytes() < Long.BYTES
                 ? -1
-                : Frames.shortLine(in.getLongLE(start), '*');
-        int count = line >> 3;
-        if (line < 0 || count > Math.min(limits.arguments(), available / SHORTEST_ARGUMENT)) {
+                : Frames.parseShortHeader(in.getLongLE(start), '*');
+        int count = header >> 3;
+        if (header < 0 || count > Math.min(limits.arguments(), available / MIN_ARGUMENT_BYTES)) {
             return null;
         }
-        int[] found = new int[2 * count];
-        int end = line & 7;
+        int[] offsets = new int[2 * count];
+        int end = header & 7;
         for (int i = 0; i < count; i++) {
-            line = available - end < Long.BYTES ? -1 : Frames.shortLine(in.getLongLE(start + end), '$');
-            found[2 * i] = end + (line & 7);
-            found[2 * i + 1] = found[2 * i] + (line >> 3);
-            end = found[2 * i + 1] + 2;
-            if (line < 0 || end > available || in.getShortLE(start + end - 2) != LineScan.CR_LF) {
+            header = available - end < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start + end), '$');
+            offsets[2 * i] = end + (header & 7);
+            offsets[2 * i + 1] = offsets[2 * i] + (header >> 3);
+            end = offsets[2 * i + 1] + 2;
+            if (header < 0 || end > available || in.getShortLE(start + end - 2) != LineScanner.CR_LF) {
                 return null;
             }
         }
-        return new Request(Frames.take(in, end), found, count);
+        return new Request(Frames.take(in, end), offsets, count);
     }
 
-    private @Nullable Request next(ByteBuf in) {
+    private @Nullable Request readIncrementally(ByteBuf in) {
         while (in.isReadable()) {
-            if (announced == NONE && in.getByte(in.readerIndex()) != '*') {
+            if (declaredCount == NONE && in.getByte(in.readerIndex()) != '*') {
                 int start = in.readerIndex();
                 Request inline = readInline(in);
                 if (inline != null || in.readerIndex() == start) {
                     return inline;
                 }
-            } else if (announced == NONE ? !readCount(in) : !readArgument(in)) {
+            } else if (declaredCount == NONE ? !readCount(in) : !readArgument(in)) {
                 return null;
-            } else if (arguments == announced) {
-                return taken(in);
+            } else if (parsedCount == declaredCount) {
+                return finishRequest(in);
             }
         }
         return null;
     }
 
-    /** Reads the head of an array; false where it has not arrived whole. */
+    /** Parses the array header, or returns false if it is incomplete. */
     private boolean readCount(ByteBuf in) {
         int start = in.readerIndex();
-        int end = lines.end(in, start, 0, "too big mbulk count string", "invalid " + COUNT);
+        int end = lines.findCrLf(in, start, 0, "too big mbulk count string", "invalid " + MULTIBULK_LENGTH);
         if (end < 0) {
             return false;
         }
-        long count = LineScan.length(in, start + 1, end, COUNT);
+        long count = LineScanner.parseLength(in, start + 1, end, MULTIBULK_LENGTH);
         if (count > Integer.MAX_VALUE) {
-            throw new ProtocolException("invalid " + COUNT);
+            throw new ProtocolException("invalid " + MULTIBULK_LENGTH);
         }
         if (count > limits.arguments()) {
             throw new ProtocolException(
                     "a request must have at most " + limits.arguments() + " arguments (was " + count + ")");
         }
-        if (count <= 0) { // Redis passes over empty requests
+        if (count <= 0) { // Redis ignores empty requests
             in.readerIndex(end + 2);
             return true;
         }
-        announced = (int) count;
-        at = end + 2 - start;
+        declaredCount = (int) count;
+        parsedBytes = end + 2 - start;
         return true;
     }
 
-    /** Reads an argument; false where it has not arrived whole. */
+    /** Parses an argument, or returns false if it is incomplete. */
     private boolean readArgument(ByteBuf in) {
         int start = in.readerIndex();
-        if (length == NONE && !readLength(in, start)) {
+        if (bulkLength == NONE && !readLength(in, start)) {
             return false;
         }
-        int end = at + length;
+        int end = parsedBytes + bulkLength;
         if (in.writerIndex() - start < end + 2) {
             return false;
         }
         if (in.getByte(start + end) != '\r' || in.getByte(start + end + 1) != '\n') {
-            throw new ProtocolException("expected CR LF behind an argument of " + length + " bytes");
+            throw new ProtocolException("expected CR LF after an argument of " + bulkLength + " bytes");
         }
-        add(at, end);
-        at = end + 2;
-        length = NONE;
+        addArgument(parsedBytes, end);
+        parsedBytes = end + 2;
+        bulkLength = NONE;
         return true;
     }
 
     private boolean readLength(ByteBuf in, int start) {
-        int from = start + at;
+        int from = start + parsedBytes;
         if (from == in.writerIndex()) {
             return false;
         }
         byte first = in.getByte(from);
         if (first != '$') {
-            throw new ProtocolException("expected '$', got " + LineScan.shown(first));
+            throw new ProtocolException("expected '$', got " + LineScanner.describeByte(first));
         }
-        int end = lines.end(in, from, at, "too big bulk count string", "invalid " + LENGTH);
+        int end = lines.findCrLf(in, from, parsedBytes, "too big bulk count string", "invalid " + BULK_LENGTH);
         if (end < 0) {
             return false;
         }
-        long bytes = LineScan.length(in, from + 1, end, LENGTH);
-        if (bytes < 0 || bytes > LONGEST) {
-            throw new ProtocolException("invalid " + LENGTH);
+        long bytes = LineScanner.parseLength(in, from + 1, end, BULK_LENGTH);
+        if (bytes < 0 || bytes > MAX_BULK_BYTES) {
+            throw new ProtocolException("invalid " + BULK_LENGTH);
         }
         int body = end + 2 - start;
         if (body + bytes + 2 > limits.frameBytes()) {
-            throw LineScan.frameTooLong(limits.frameBytes());
+            throw LineScanner.frameTooLong(limits.frameBytes());
         }
-        at = body;
-        length = (int) bytes;
+        parsedBytes = body;
+        bulkLength = (int) bytes;
         return true;
     }
 
-    private void add(int from, int to) {
-        if (2 * arguments == bounds.length) {
-            bounds = Arrays.copyOf(bounds, 4 * arguments);
+    private void addArgument(int from, int to) {
+        if (2 * parsedCount == bounds.length) {
+            bounds = Arrays.copyOf(bounds, 4 * parsedCount);
         }
-        bounds[2 * arguments] = from;
-        bounds[2 * arguments + 1] = to;
-        arguments++;
+        bounds[2 * parsedCount] = from;
+        bounds[2 * parsedCount + 1] = to;
+        parsedCount++;
     }
 
-    private Request taken(ByteBuf in) {
-        Request request = new Request(Frames.take(in, at), Arrays.copyOf(bounds, 2 * arguments), arguments);
+    private Request finishRequest(ByteBuf in) {
+        Request request =
+                new Request(Frames.take(in, parsedBytes), Arrays.copyOf(bounds, 2 * parsedCount), parsedCount);
         if (bounds.length > 2 * 1024) {
-            bounds = new int[2 * FEW];
+            bounds = new int[2 * INITIAL_ARGUMENT_CAPACITY];
         }
-        announced = NONE;
-        arguments = 0;
-        at = 0;
+        declaredCount = NONE;
+        parsedCount = 0;
+        parsedBytes = 0;
         return request;
     }
 
-    /** An inline command; null where its line has not arrived, or is empty and was passed over. */
+    /** Parses an inline command. Returns null if the line is incomplete, or was empty and has been skipped. */
     private @Nullable Request readInline(ByteBuf in) {
         int start = in.readerIndex();
-        int end = lines.lineFeed(in, start, "too big inline request");
+        int end = lines.findLineFeed(in, start, "too big inline request");
         if (end < 0) {
             return null;
         }
         int last = end > start && in.getByte(end - 1) == '\r' ? end - 1 : end;
         byte[] line = new byte[last - start];
         in.getBytes(start, line);
-        byte[][] words = InlineCommand.words(line);
-        if (words.length > limits.arguments()) {
+        byte[][] arguments = InlineCommand.split(line);
+        if (arguments.length > limits.arguments()) {
             throw new ProtocolException(
-                    "a request must have at most " + limits.arguments() + " arguments (was " + words.length + ")");
+                    "a request must have at most " + limits.arguments() + " arguments (was " + arguments.length + ")");
         }
         in.readerIndex(end + 1);
-        return words.length == 0 ? null : request(in.alloc(), words);
+        return arguments.length == 0 ? null : request(in.alloc(), arguments);
     }
 
-    /** A request of these arguments, the command's name first. */
+    /** Encodes a request from its arguments, starting with the command name. */
     public static Request request(ByteBufAllocator allocator, byte[]... arguments) {
         int size = 16;
         for (byte[] argument : arguments) {
             size += argument.length + 16;
         }
-        byte[] frame = new byte[size]; // One write to a buffer costs much less than many.
+        byte[] frame = new byte[size]; // One bulk write to a ByteBuf is much cheaper than many small ones.
         int[] bounds = new int[2 * arguments.length];
-        int at = putLength(frame, 0, '*', arguments.length);
+        int offset = putLength(frame, 0, '*', arguments.length);
         for (int i = 0; i < arguments.length; i++) {
-            at = putLength(frame, at, '$', arguments[i].length);
-            System.arraycopy(arguments[i], 0, frame, at, arguments[i].length);
-            bounds[2 * i] = at;
-            bounds[2 * i + 1] = at + arguments[i].length;
-            at = putLineEnd(frame, bounds[2 * i + 1]);
+            offset = putLength(frame, offset, '$', arguments[i].length);
+            System.arraycopy(arguments[i], 0, frame, offset, arguments[i].length);
+            bounds[2 * i] = offset;
+            bounds[2 * i + 1] = offset + arguments[i].length;
+            offset = putLineEnd(frame, bounds[2 * i + 1]);
         }
-        return new Request(allocator.buffer(at).writeBytes(frame, 0, at), bounds, arguments.length);
+        return new Request(allocator.buffer(offset).writeBytes(frame, 0, offset), bounds, arguments.length);
     }
 
-    /** These three return the index behind what they have put. */
-    private static int putLength(byte[] frame, int at, char type, int length) {
-        frame[at] = (byte) type;
-        return putLineEnd(frame, putDigits(frame, at + 1, length));
+    /** Writes a length header and, like the other put methods, returns the offset after it. */
+    private static int putLength(byte[] frame, int offset, char type, int length) {
+        frame[offset] = (byte) type;
+        return putLineEnd(frame, putDigits(frame, offset + 1, length));
     }
 
-    private static int putDigits(byte[] frame, int at, int number) {
-        int last = number < 10 ? at : putDigits(frame, at, number / 10);
+    private static int putDigits(byte[] frame, int offset, int number) {
+        int last = number < 10 ? offset : putDigits(frame, offset, number / 10);
         frame[last] = (byte) ('0' + number % 10);
         return last + 1;
     }
 
-    private static int putLineEnd(byte[] frame, int at) {
-        frame[at] = '\r';
-        frame[at + 1] = '\n';
-        return at + 2;
+    private static int putLineEnd(byte[] frame, int offset) {
+        frame[offset] = '\r';
+        frame[offset + 1] = '\n';
+        return offset + 2;
     }
 }

@@ -5,46 +5,46 @@ import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes values to a buffer in the version of RESP that its reader speaks; what RESP 2 does not know is written as
- * Redis does: a map as an array of keys and values, a push message as an array. Not thread-safe.
+ * Writes RESP2 or RESP3 values to a buffer. For RESP2, newer types are downgraded as Redis does: a map becomes a flat
+ * array of keys and values, and a push message becomes an array. Not thread-safe.
  *
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class RespWriter {
 
-    /** The version that every client begins with. */
+    /** The protocol version that every connection starts with. */
     public static final int RESP2 = 2;
 
-    /** The version that a client may ask for by HELLO. */
+    /** The protocol version that a client can request with HELLO. */
     public static final int RESP3 = 3;
 
-    private static final int DIGITS = 20;
+    private static final int MAX_LONG_CHARS = 20;
 
     private final ByteBuf out;
-    private final boolean three;
+    private final boolean resp3;
 
     /**
-     * A writer to a buffer.
+     * Creates a writer.
      *
      * @param version {@link #RESP2} or {@link #RESP3}
      */
     public RespWriter(ByteBuf out, int version) {
         this.out = out;
-        this.three = version == RESP3;
+        this.resp3 = version == RESP3;
     }
 
-    /** The buffer that this writes to. */
+    /** Returns the output buffer. */
     public ByteBuf out() {
         return out;
     }
 
-    /** A short text of one line, such as {@code OK}; line ends in it become blanks. */
+    /** Writes a simple string such as {@code OK}, replacing line breaks with spaces. */
     public RespWriter simple(String text) {
         return line('+', text);
     }
 
-    /** An error: a word in capitals and a text of one line; line ends in it become blanks. */
+    /** Writes an error, which should start with an uppercase code. Line breaks are replaced with spaces. */
     public RespWriter error(String text) {
         return line('-', text);
     }
@@ -52,88 +52,88 @@ public final class RespWriter {
     private RespWriter line(char type, String text) {
         out.writeByte(type);
         ByteBufUtil.writeUtf8(out, text.replace('\r', ' ').replace('\n', ' '));
-        return end();
+        return endLine();
     }
 
-    /** A whole number. */
+    /** Writes an integer. */
     public RespWriter integer(long number) {
         return number(':', number);
     }
 
-    /** A string of bytes. */
+    /** Writes a bulk string. */
     public RespWriter blob(byte[] bytes) {
         number('$', bytes.length);
         out.writeBytes(bytes);
-        return end();
+        return endLine();
     }
 
-    /** A string of the bytes from the reader index to the writer index, which stay as they are. */
+    /** Writes a buffer's readable bytes as a bulk string, without changing its indexes. */
     public RespWriter blob(ByteBuf bytes) {
         number('$', bytes.readableBytes());
         out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
-        return end();
+        return endLine();
     }
 
-    /** A string. */
+    /** Writes a bulk string in UTF-8. */
     public RespWriter blob(String text) {
         return blob(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Text for people, which RESP 3 distinguishes from other strings. */
-    public RespWriter text(String text) {
-        if (!three) {
+    /** Writes human-readable text: a verbatim string in RESP3, or a bulk string in RESP2. */
+    public RespWriter verbatim(String text) {
+        if (!resp3) {
             return blob(text);
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         number('=', bytes.length + 4L);
         out.writeCharSequence("txt:", StandardCharsets.US_ASCII);
         out.writeBytes(bytes);
-        return end();
+        return endLine();
     }
 
-    /** No value, where a string could be. */
-    public RespWriter nothing() {
-        return three ? line('_', "") : number('$', -1);
+    /** Writes a null, which is a null bulk string in RESP2. */
+    public RespWriter nullValue() {
+        return resp3 ? line('_', "") : number('$', -1);
     }
 
-    /** No value, where an array could be. */
-    public RespWriter nothingOfArray() {
-        return three ? line('_', "") : number('*', -1);
+    /** Writes a null, which is a null array in RESP2. */
+    public RespWriter nullArray() {
+        return resp3 ? line('_', "") : number('*', -1);
     }
 
-    /** The head of an array, whose values are to be written next. */
-    public RespWriter array(int values) {
-        return number('*', values);
+    /** Writes an array header. The caller writes the elements next. */
+    public RespWriter array(int size) {
+        return number('*', size);
     }
 
-    /** The head of a map, whose keys and values are to be written next, by turns. */
+    /** Writes a map header. The caller writes alternating keys and values next. */
     public RespWriter map(int entries) {
-        return three ? number('%', entries) : number('*', 2L * entries);
+        return resp3 ? number('%', entries) : number('*', 2L * entries);
     }
 
-    /** The head of a message that is out of band, whose values are to be written next. */
-    public RespWriter push(int values) {
-        return number(three ? '>' : '*', values);
+    /** Writes a push message header. The caller writes the elements next. */
+    public RespWriter push(int size) {
+        return number(resp3 ? '>' : '*', size);
     }
 
-    /** Bytes of whole values, as they are; those from the reader index to the writer index, which stay. */
+    /** Copies already encoded values from a buffer, without changing its indexes. */
     public RespWriter raw(ByteBuf values) {
         out.writeBytes(values, values.readerIndex(), values.readableBytes());
         return this;
     }
 
     private RespWriter number(char type, long number) {
-        out.ensureWritable(DIGITS + 3);
+        out.ensureWritable(MAX_LONG_CHARS + 3);
         out.writeByte(type);
         if (number >= 0 && number < 10) {
             out.writeByte('0' + (int) number);
         } else {
             out.writeCharSequence(Long.toString(number), StandardCharsets.US_ASCII);
         }
-        return end();
+        return endLine();
     }
 
-    private RespWriter end() {
+    private RespWriter endLine() {
         out.writeShort('\r' << 8 | '\n');
         return this;
     }

@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply that was read: for what a program asks itself, not for what it passes on. Immutable but for the arrays of
- * bytes, and thread-safe.
+ * A decoded Redis reply. Replies that are only forwarded are never decoded into this form. Thread-safe, and immutable
+ * except for exposed byte arrays.
  */
-@SuppressWarnings("JavaLangClash") // its kinds are named with it: Value.Error
+@SuppressWarnings("JavaLangClash") // nested types are always qualified, as in Value.Error
 public sealed interface Value {
 
-    /** A string of bytes: simple, or a blob; verbatim text is without its kind. */
-    @SuppressWarnings("ArrayRecordComponent") // equal by its bytes, see below
+    /** A simple, bulk or verbatim string. A verbatim string's format prefix is removed. */
+    @SuppressWarnings("ArrayRecordComponent") // equals() and hashCode() compare the array's content
     record Text(byte[] bytes) implements Value {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -34,7 +34,7 @@ public sealed interface Value {
         }
     }
 
-    /** An error's text, whose first word is its code. */
+    /** An error reply. The first word of the text is the error code. */
     record Error(String text) implements Value {
         @Override
         public String toString() {
@@ -42,7 +42,7 @@ public sealed interface Value {
         }
     }
 
-    /** A whole number. */
+    /** An integer reply. */
     record Number(long number) implements Value {
         @Override
         public String toString() {
@@ -50,7 +50,7 @@ public sealed interface Value {
         }
     }
 
-    /** A double or a big number, as it was spelled. The spelling is not checked. */
+    /** A double or big number, as unvalidated text. */
     record Decimal(String number) implements Value {
         @Override
         public String toString() {
@@ -58,7 +58,7 @@ public sealed interface Value {
         }
     }
 
-    /** A truth value. */
+    /** A boolean reply. */
     record Truth(boolean value) implements Value {
         @Override
         public String toString() {
@@ -66,7 +66,7 @@ public sealed interface Value {
         }
     }
 
-    /** No value. */
+    /** A null reply. */
     record Nothing() implements Value {
         @Override
         public String toString() {
@@ -75,40 +75,43 @@ public sealed interface Value {
     }
 
     /**
-     * An array, a set, a push message, or a map: then its keys and values by turns.
+     * An array, set, push message or map. A map is stored as alternating keys and values.
      *
-     * @param type the byte that begins it: {@code *}, {@code ~}, {@code >} or {@code %}
+     * @param type the RESP type byte: {@code *}, {@code ~}, {@code >} or {@code %}
      */
     record Values(byte type, List<Value> values) implements Value {
         @Override
         public String toString() {
             StringBuilder text = new StringBuilder();
-            flat().forEach(part -> text.append(part instanceof Byte ? "[" : part));
+            flatten().forEach(part -> text.append(part instanceof Byte ? "[" : part));
             return text.toString();
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Values many && flat().equals(many.flat());
+            return other instanceof Values aggregate && flatten().equals(aggregate.flatten());
         }
 
         @Override
         public int hashCode() {
-            return flat().hashCode();
+            return flatten().hashCode();
         }
 
-        /** Types, single values and punctuation in a row. No recursion: a script can nest 8,000 deep. */
-        private List<Object> flat() {
+        /**
+         * Flattens the tree into type bytes, scalars and punctuation. Iterative, because a script can return 8,000
+         * levels of nesting.
+         */
+        private List<Object> flatten() {
             List<Object> flat = new ArrayList<>();
-            Deque<Object> rest = new ArrayDeque<>(List.of(this));
-            while (!rest.isEmpty()) {
-                Object next = rest.pop();
-                if (next instanceof Values many) {
-                    flat.add(many.type);
-                    rest.push("]");
-                    for (int i = many.values.size() - 1; i >= 0; i--) {
-                        rest.push(many.values.get(i));
-                        rest.push(i > 0 ? ", " : "");
+            Deque<Object> stack = new ArrayDeque<>(List.of(this));
+            while (!stack.isEmpty()) {
+                Object next = stack.pop();
+                if (next instanceof Values aggregate) {
+                    flat.add(aggregate.type);
+                    stack.push("]");
+                    for (int i = aggregate.values.size() - 1; i >= 0; i--) {
+                        stack.push(aggregate.values.get(i));
+                        stack.push(i > 0 ? ", " : "");
                     }
                 } else {
                     flat.add(next);

@@ -12,115 +12,116 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reads the values of a frame that {@link ReplyReader} found, which has seen to it that they are whole and within
- * limits. Attributes are passed over. O(bytes), at any depth of nesting. Stateless.
+ * Decodes a frame into a {@link Value}, skipping attributes. The frame must come from {@link ReplyReader}, which
+ * guarantees that it is complete and within limits. Runs in linear time at any nesting depth. Stateless.
  *
  * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class ValueParser {
 
-    /** What an own frame is read again with: it was held to limits before. */
-    private static final Limits FOUND = Limits.DEFAULT.withFrameBytes(Integer.MAX_VALUE);
+    /** Used to rescan frames whose size has already been checked. */
+    private static final Limits UNLIMITED = Limits.DEFAULT.withFrameBytes(Integer.MAX_VALUE);
 
     /** An aggregate that is being filled. */
-    private record Open(List<Value> values, long size) {}
+    private record OpenAggregate(List<Value> values, long size) {}
 
     /** A copy of the frame. One large read costs much less than many small ones. */
     private final byte[] in;
 
-    private int at;
-    private final Deque<Open> open = new ArrayDeque<>(1);
+    private int position;
+    private final Deque<OpenAggregate> openAggregates = new ArrayDeque<>(1);
 
     private ValueParser(byte[] in) {
         this.in = in;
     }
 
-    /** The value of a whole frame, whose indices stay as they are. */
+    /** Decodes a complete frame without changing its indexes. */
     public static Value parse(ByteBuf frame) {
-        return new ValueParser(ByteBufUtil.getBytes(frame)).value();
+        return new ValueParser(ByteBufUtil.getBytes(frame)).readValue();
     }
 
     /**
-     * The values of a frame that is an array, a set or a push message, each as a slice of it with the attributes before
-     * it, and none of a null array; one slice of all of it where it is something else. The slices are valid as long as
-     * the frame.
+     * Splits an array, set or push message into one slice per element, including each element's attributes. A null
+     * array yields no slices, and any other type yields the whole frame. The slices are valid until the frame is
+     * released.
      */
     public static List<ByteBuf> elements(ByteBuf frame) {
-        ByteBuf in = behindAttributes(frame.duplicate());
+        ByteBuf in = skipAttributes(frame.duplicate());
         byte type = in.getByte(in.readerIndex());
         if (type != '*' && type != '~' && type != '>') {
             return List.of(frame.slice());
         }
         List<ByteBuf> elements = new ArrayList<>();
-        for (long left = readCount(in); left > 0; left--) {
+        for (long remaining = readCount(in); remaining > 0; remaining--) {
             elements.add(readFrame(in));
         }
         return elements;
     }
 
     private static ByteBuf readFrame(ByteBuf in) {
-        return in.readSlice(new ReplyReader(FOUND).length(in));
+        return in.readSlice(new ReplyReader(UNLIMITED).frameLength(in));
     }
 
     private static long readCount(ByteBuf in) {
         int start = in.readerIndex();
         int end = start + in.bytesBefore((byte) '\r');
         in.readerIndex(end + 2);
-        return LineScan.length(in, start + 1, end, "multibulk length");
+        return LineScanner.parseLength(in, start + 1, end, "multibulk length");
     }
 
-    private static ByteBuf behindAttributes(ByteBuf in) {
+    private static ByteBuf skipAttributes(ByteBuf in) {
         while (in.getByte(in.readerIndex()) == '|') {
-            for (long left = 2 * readCount(in); left > 0; left--) {
+            for (long remaining = 2 * readCount(in); remaining > 0; remaining--) {
                 readFrame(in);
             }
         }
         return in;
     }
 
-    /** The type of the value that is next, behind its attributes. */
-    private byte type() {
-        if (in[at] == '|') {
-            at = behindAttributes(Unpooled.wrappedBuffer(in).readerIndex(at)).readerIndex();
+    /** Skips any attributes and consumes the next type byte. */
+    private byte readType() {
+        if (in[position] == '|') {
+            position = skipAttributes(Unpooled.wrappedBuffer(in).readerIndex(position))
+                    .readerIndex();
         }
-        return in[at++];
+        return in[position++];
     }
 
-    private Value value() {
-        Value outermost = next();
-        for (Open parent = open.peek(); parent != null; parent = open.peek()) {
+    private Value readValue() {
+        Value outermost = readNext();
+        for (OpenAggregate parent = openAggregates.peek(); parent != null; parent = openAggregates.peek()) {
             if (parent.values.size() == parent.size) {
-                open.pop();
+                openAggregates.pop();
             } else {
-                parent.values.add(next());
+                parent.values.add(readNext());
             }
         }
         return outermost;
     }
 
-    /** The next value. An aggregate is still empty, and lies on top of {@link #open}. */
-    private Value next() {
-        byte type = type();
+    /** Reads the next value. An aggregate is returned empty and pushed onto {@link #openAggregates}. */
+    private Value readNext() {
+        byte type = readType();
         return switch (type) {
-            case '+' -> new Value.Text(lineBytes());
-            case '-' -> new Value.Error(line());
-            case ':' -> number(line());
-            case ',', '(' -> new Value.Decimal(line());
-            case '#' -> new Value.Truth(line().equals("t"));
-            case '$' -> blob();
-            case '=' -> new Value.Text(verbatim());
-            case '!' -> new Value.Error(new String(bytes(Integer.parseInt(line())), StandardCharsets.UTF_8));
-            case '%' -> values(type, line(), 2);
-            case '*', '~', '>' -> values(type, line(), 1);
+            case '+' -> new Value.Text(readLineBytes());
+            case '-' -> new Value.Error(readLine());
+            case ':' -> parseNumber(readLine());
+            case ',', '(' -> new Value.Decimal(readLine());
+            case '#' -> new Value.Truth(readLine().equals("t"));
+            case '$' -> readBulk();
+            case '=' -> new Value.Text(readVerbatim());
+            case '!' -> new Value.Error(new String(readBytes(Integer.parseInt(readLine())), StandardCharsets.UTF_8));
+            case '%' -> startAggregate(type, readLine(), 2);
+            case '*', '~', '>' -> startAggregate(type, readLine(), 1);
             default -> {
-                line();
+                readLine();
                 yield new Value.Nothing();
             }
         };
     }
 
-    private static Value number(String text) {
+    private static Value parseNumber(String text) {
         try {
             return new Value.Number(Long.parseLong(text));
         } catch (NumberFormatException e) {
@@ -128,52 +129,52 @@ public final class ValueParser {
         }
     }
 
-    /** Most values are blobs, so their length is read without a text. */
-    private Value blob() {
-        if (in[at] == '-') {
-            line();
+    /** Reads a bulk string. This is the most common type, so its length is parsed without creating a String. */
+    private Value readBulk() {
+        if (in[position] == '-') {
+            readLine();
             return new Value.Nothing();
         }
         int length = 0;
-        while (in[at] != '\r') {
-            length = 10 * length + in[at++] - '0';
+        while (in[position] != '\r') {
+            length = 10 * length + in[position++] - '0';
         }
-        at += 2;
-        return new Value.Text(bytes(length));
+        position += 2;
+        return new Value.Text(readBytes(length));
     }
 
-    /** A text behind its kind, such as {@code txt:}. */
-    private byte[] verbatim() {
-        int length = Integer.parseInt(line());
-        int kind = length < 4 ? 0 : 4;
-        at += kind;
-        return bytes(length - kind);
+    /** Reads a verbatim string without its format prefix, such as {@code txt:}. */
+    private byte[] readVerbatim() {
+        int length = Integer.parseInt(readLine());
+        int prefixLength = length < 4 ? 0 : 4;
+        position += prefixLength;
+        return readBytes(length - prefixLength);
     }
 
-    private byte[] bytes(int length) {
-        byte[] bytes = Arrays.copyOfRange(in, at, at + length);
-        at += length + 2;
+    private byte[] readBytes(int length) {
+        byte[] bytes = Arrays.copyOfRange(in, position, position + length);
+        position += length + 2;
         return bytes;
     }
 
-    private Value values(byte type, String count, int each) {
+    private Value startAggregate(byte type, String count, int valuesPerEntry) {
         if (count.equals("-1")) {
             return new Value.Nothing();
         }
         List<Value> values = new ArrayList<>();
-        open.push(new Open(values, each * Long.parseLong(count)));
+        openAggregates.push(new OpenAggregate(values, valuesPerEntry * Long.parseLong(count)));
         return new Value.Values(type, values);
     }
 
-    private String line() {
-        return new String(lineBytes(), StandardCharsets.UTF_8);
+    private String readLine() {
+        return new String(readLineBytes(), StandardCharsets.UTF_8);
     }
 
-    private byte[] lineBytes() {
-        int end = at;
+    private byte[] readLineBytes() {
+        int end = position;
         while (in[end] != '\r' || in[end + 1] != '\n') {
             end++;
         }
-        return bytes(end - at);
+        return readBytes(end - position);
     }
 }

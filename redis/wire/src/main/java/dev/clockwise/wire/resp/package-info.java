@@ -1,8 +1,8 @@
 /**
- * RESP 2 and 3. {@code RequestReader} turns a client's bytes into a {@code Request}. {@code ReplyReader} finds where a
- * server's reply ends. Both give null until a frame is whole. {@code ValueParser} turns a reply into a {@code Value},
- * for those who must look inside. {@code RespWriter} writes. Among the tests, {@code misbehaving-peers.txt} shows what
- * happens to wrong bytes.
+ * RESP2 and RESP3 encoding. {@code RequestReader} parses a client's bytes into a {@code Request}, and
+ * {@code ReplyReader} finds the end of a server's reply; both return null until a frame is complete.
+ * {@code ValueParser} decodes a reply into a {@code Value}, and {@code RespWriter} encodes replies. The test resource
+ * {@code misbehaving-peers.txt} shows how malformed input is handled.
  */
 @NullMarked
 package dev.clockwise.wire.resp;

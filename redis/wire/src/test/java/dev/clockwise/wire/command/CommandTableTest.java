@@ -47,7 +47,7 @@ class CommandTableTest {
     }
 
     @Test
-    void whatIsNoCommandIsNotFound() {
+    void unknownCommandIsNotFound() {
         for (String name : List.of("", "ge", "gett", "G\u00cbT", "client|list", "x".repeat(9999), "get\0")) {
             assertThat(find(TABLE, name, "x")).as(name).isNull();
         }
@@ -85,7 +85,7 @@ class CommandTableTest {
     }
 
     @Test
-    void errorsHaveTheWordsOfARealServer() throws IOException, InterruptedException {
+    void errorTextMatchesRealServer() throws IOException, InterruptedException {
         List<String[]> requests = new ArrayList<>(List.of(
                 new String[] {"foo"},
                 new String[] {"foo", "a", "b"},
@@ -112,7 +112,7 @@ class CommandTableTest {
                 Request request = request(words);
                 CommandSpec spec = TABLE.find(request);
                 assertThat(spec != null && spec.accepts(words.length)).isFalse();
-                String error = spec == null ? TABLE.unknown(request) : spec.arityError();
+                String error = spec == null ? TABLE.unknownCommandError(request) : spec.arityError();
                 assertThat(client.ask(words)).as(words[0]).isEqualTo(new Value.Error(error));
                 request.release();
             }
@@ -129,7 +129,7 @@ class CommandTableTest {
     }
 
     @Test
-    void kindsAreWhatCommandsDo() {
+    void classifiesCommandsByEffectOnKeys() {
         assertThat(known("get", "k").kind()).isEqualTo(CommandKind.READ);
         assertThat(known("del", "k").kind()).isEqualTo(CommandKind.DELETE);
         assertThat(known("incr", "k").kind()).isEqualTo(CommandKind.MODIFY);
@@ -148,30 +148,32 @@ class CommandTableTest {
     }
 
     @Test
-    void treatmentsAreByWhatARequestAsksFor() {
-        assertThat(treatment("xread", "streams", "block", "0")).isEqualTo(Treatment.KEYED);
+    void routingModeDependsOnRequestOptions() {
+        assertThat(treatment("xread", "streams", "block", "0")).isEqualTo(RoutingMode.KEYED);
         assertThat(treatment("xread", "count", "1", "Block", "0", "streams", "k", "0"))
-                .isEqualTo(Treatment.BLOCKING);
-        assertThat(treatment("blpop", "k", "0")).isEqualTo(Treatment.BLOCKING);
-        assertThat(treatment("client", "list")).isEqualTo(Treatment.LOCAL);
-        assertThat(treatment("cluster", "info")).isEqualTo(Treatment.REFUSED);
-        assertThat(known("acl", "list").refusal())
+                .isEqualTo(RoutingMode.BLOCKING);
+        assertThat(treatment("blpop", "k", "0")).isEqualTo(RoutingMode.BLOCKING);
+        assertThat(treatment("client", "list")).isEqualTo(RoutingMode.LOCAL);
+        assertThat(treatment("cluster", "info")).isEqualTo(RoutingMode.REFUSED);
+        assertThat(known("acl", "list").refusalError())
                 .isEqualTo("ERR command 'acl|list' is refused: the router's users are in its own configuration");
     }
 
-    private static Treatment treatment(String... words) {
+    private static RoutingMode treatment(String... words) {
         Request request = request(words);
-        Treatment treatment = known(words).treatment(request);
+        RoutingMode treatment = known(words).routingMode(request);
         request.release();
         return treatment;
     }
 
     @Test
-    void partsAndRepliesOfWhatIsSentToSeveralNodes() {
+    void multiNodeCommandsHaveExpectedStepAndAggregation() {
         for (CommandSpec spec : TABLE.specs()) {
-            boolean several = spec.treatment() == Treatment.SPLIT || spec.treatment() == Treatment.EVERY;
-            assertThat(spec.gather() != Gather.NONE).as(spec.name()).isEqualTo(several);
-            if (spec.treatment() == Treatment.SPLIT) {
+            boolean several = spec.routingMode() == RoutingMode.SPLIT || spec.routingMode() == RoutingMode.EVERY;
+            assertThat(spec.aggregation() != ReplyAggregation.NONE)
+                    .as(spec.name())
+                    .isEqualTo(several);
+            if (spec.routingMode() == RoutingMode.SPLIT) {
                 assertThat(spec.step()).as(spec.name()).isEqualTo(spec.name().equals("mset") ? 2 : 1);
             }
         }
@@ -239,14 +241,14 @@ class CommandTableTest {
         assertThat(find(learned, "orphan", "sub")).isNull();
         CommandSpec search = find(learned, "FT.SEARCH", "index");
         assertThat(search).isNotNull();
-        assertThat(search.refusal())
-                .isEqualTo("ERR command 'ft.search' is refused: it names no keys, and what it does is not known");
+        assertThat(search.refusalError())
+                .isEqualTo("ERR command 'ft.search' is refused: it has no keys, and its effect is unknown");
         CommandSpec wait = find(learned, "WAITAOF");
         assertThat(wait).isNotNull();
         assertThat(wait.note()).startsWith("a client's writes");
         CommandSpec drop = find(learned, "FT.DROP", "index");
         assertThat(drop).isNotNull();
-        assertThat(drop.note()).startsWith("it administers");
+        assertThat(drop.note()).startsWith("it is an administrative command");
         assertThat(learned.learn(list(command("ft.search", "readonly", 0)), "b"))
                 .isSameAs(learned);
         assertThat(TABLE.learn(new Value.Error("NOPERM"), "a")).isSameAs(TABLE);
@@ -254,22 +256,22 @@ class CommandTableTest {
     }
 
     @Test
-    void whereNodesDifferInKeysACommandIsRefusedAndSaysWhoDiffers() {
+    void conflictingKeySpecsRejectCommandAndNameBothNodes() {
         CommandTable one = TABLE.learn(list(command("foo.set", "write", 1, spec(1))), "a");
         assertThat(one.learn(list(command("foo.set", "write", 1, spec(1))), "b"))
                 .isSameAs(one);
         CommandTable both = one.learn(list(command("FOO.SET", "write", 2, spec(2))), "b");
         CommandSpec spec = find(both, "foo.set", "k");
         assertThat(spec).isNotNull();
-        assertThat(spec.refusal())
+        assertThat(spec.refusalError())
                 .isEqualTo("ERR command 'foo.set' is refused: nodes 'a' and 'b' say differently where its keys are");
         assertThat(both.learn(list(command("foo.set", "write", 1, spec(1))), "c"))
                 .isSameAs(both);
-        assertThat(both.learned()).isEqualTo(1);
+        assertThat(both.learnedCount()).isEqualTo(1);
     }
 
     @Test
-    void whereNodesDifferInOtherThingsTheSafeOneHolds() {
+    void otherConflictsResolveToSaferSpec() {
         Value reads = list(text("foo.get"), number(3), list(text("readonly")), number(1), number(1), number(1));
         Value writes = list(text("foo.get"), number(-2), list(text("write")), number(1), number(1), number(1));
         for (List<Value> order : List.of(List.of(reads, writes), List.of(writes, reads))) {
@@ -284,7 +286,7 @@ class CommandTableTest {
     }
 
     @Test
-    void subcommandsHideNoArgumentsOfACommandThatHasNone() {
+    void learnedSubcommandsDoNotShadowArguments() {
         CommandTable learned = TABLE.learn(list(command("get|k", "write", 2, spec(2))), "a");
         assertThat(learned).isSameAs(TABLE);
         CommandTable foo = TABLE.learn(list(command("foo", "write", 1, spec(1))), "a");
@@ -297,15 +299,15 @@ class CommandTableTest {
     }
 
     @Test
-    void whatIsLearnedIsBounded() {
-        Value[] many = new Value[2 * CommandTable.MOST_LEARNED];
+    void learnedCommandCountIsBounded() {
+        Value[] many = new Value[2 * CommandTable.MAX_LEARNED];
         for (int i = 0; i < many.length; i++) {
             many[i] = command("foo" + i, "write", 1, spec(1));
         }
         CommandTable learned = TABLE.learn(list(many), "a");
-        assertThat(learned.learned()).isEqualTo(CommandTable.MOST_LEARNED);
-        assertThat(learned.specs()).hasSize(TABLE.specs().size() + CommandTable.MOST_LEARNED);
+        assertThat(learned.learnedCount()).isEqualTo(CommandTable.MAX_LEARNED);
+        assertThat(learned.specs()).hasSize(TABLE.specs().size() + CommandTable.MAX_LEARNED);
         assertThat(find(learned, "foo0", "k")).hasToString("foo0 (KEYED)");
-        assertThat(find(learned, "foo" + CommandTable.MOST_LEARNED, "k")).isNull();
+        assertThat(find(learned, "foo" + CommandTable.MAX_LEARNED, "k")).isNull();
     }
 }

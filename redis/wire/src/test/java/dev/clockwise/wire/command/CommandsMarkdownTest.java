@@ -71,7 +71,7 @@ class CommandsMarkdownTest {
             """;
 
     @Test
-    void thePageIsThatOfTheTable() throws IOException {
+    void referencePageMatchesCommandTable() throws IOException {
         Generated.check(Generated.path("docs/commands.md"), page(), CommandsMarkdownTest.class);
     }
 
@@ -84,14 +84,15 @@ class CommandsMarkdownTest {
             if (table.isContainer(spec)) {
                 continue;
             }
-            if (spec.treatment() == Treatment.REFUSED) {
+            if (spec.routingMode() == RoutingMode.REFUSED) {
                 refused.computeIfAbsent(spec.note(), reason -> new ArrayList<>())
                         .add(name(spec));
             } else {
-                String gather =
-                        spec.gather() == Gather.NONE ? "" : spec.gather().words();
+                String gather = spec.aggregation() == ReplyAggregation.NONE
+                        ? ""
+                        : spec.aggregation().description();
                 served.computeIfAbsent(
-                                List.of(kind(spec), spec.treatment().words(), gather, spec.note()),
+                                List.of(kind(spec), spec.routingMode().description(), gather, spec.note()),
                                 way -> new ArrayList<>())
                         .add(name(spec));
             }

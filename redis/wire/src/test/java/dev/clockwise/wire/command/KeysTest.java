@@ -48,12 +48,12 @@ class KeysTest {
     }
 
     @Test
-    void keysAreThoseOfARealServer() throws IOException, InterruptedException {
+    void keyPositionsMatchRealServer() throws IOException, InterruptedException {
         try (RedisServer server = RedisServer.start();
                 RedisClient client = new RedisClient(server)) {
             assertThat(client.ofTheTable().ask("FUNCTION", "LOAD", LIBRARY)).hasToString("library");
             for (CommandSpec spec : CommandTable.redis7().specs()) {
-                if (!spec.keySpecs().isEmpty() && spec.treatment() != Treatment.REFUSED) {
+                if (!spec.keySpecs().isEmpty() && spec.routingMode() != RoutingMode.REFUSED) {
                     Property.check("keys of " + spec.name(), 40, random -> compare(spec, random, client));
                 }
             }
@@ -108,7 +108,7 @@ class KeysTest {
         }
         for (KeySpec keys : spec.keySpecs()) {
             if (keys.find() == KeySpec.Find.KEYNUM) {
-                words.set(keys.from() + keys.numbers().get(0), NUMBERS[random.nextInt(NUMBERS.length)]);
+                words.set(keys.from() + keys.parameters().get(0), NUMBERS[random.nextInt(NUMBERS.length)]);
             }
         }
         switch (spec.name()) {
@@ -171,17 +171,17 @@ class KeysTest {
     }
 
     @Test
-    void whatCannotBeServedSaysWhy() {
+    void unsupportedRequestReportsReason() {
         assertThat(keys("SORT", "k", "GET", "w_*"))
-                .containsExactly("ERR sort with a pattern of BY or GET is refused: "
-                        + "the keys that it stands for can be at other nodes");
+                .containsExactly("ERR sort with a BY or GET pattern is refused: the keys that the pattern refers to may"
+                        + " be on other nodes");
         assertThat(keys("COPY", "a", "b", "DB", "1"))
-                .containsExactly("ERR copy to another database is refused: there is database 0 only");
+                .containsExactly("ERR copy to another database is refused: only database 0 is supported");
         assertThat(keys("MOVE", "a", "1")).containsExactly("ERR command 'move' is refused: there is database 0 only");
     }
 
     @Test
-    void channelsAreKnown() {
+    void findsChannelArguments() {
         assertThat(channels("SUBSCRIBE", "a", "b")).isEqualTo(2);
         assertThat(channels("UNSUBSCRIBE")).isZero();
         assertThat(channels("PUBLISH", "a", "text")).isEqualTo(1);

@@ -20,12 +20,12 @@ class RedisFileTest {
     private static final Set<String> OF_LATER_SERVERS = Set.of("client|setinfo", "client|no-touch", "waitaof");
 
     @Test
-    void theFileSaysWhatARealServerSays() throws IOException, InterruptedException {
+    void bundledCommandFileMatchesRealServer() throws IOException, InterruptedException {
         try (RedisServer server = RedisServer.start();
                 RedisClient client = new RedisClient(server)) {
             Value reply = client.ofTheTable().ask("COMMAND");
             Set<String> lines = new TreeSet<>(byName());
-            ServerCommand.all(reply).forEach(command -> lines.add(command.text()));
+            CommandMetadata.parseAll(reply).forEach(command -> lines.add(command.format()));
             String head = "# The commands of redis-server 7.0, made from its reply to COMMAND by RedisFileTest:"
                     + " name, arity, flags, places of keys.\n";
             Generated.check(
@@ -34,9 +34,9 @@ class RedisFileTest {
                     RedisFileTest.class);
             assertThat(CommandTable.redis7().learn(reply, "a")).isSameAs(CommandTable.redis7());
             client.ask("HELLO", "3");
-            assertThat(ServerCommand.all(client.ask("COMMAND")))
+            assertThat(CommandMetadata.parseAll(client.ask("COMMAND")))
                     .as("the same in RESP 3")
-                    .containsExactlyInAnyOrderElementsOf(ServerCommand.all(reply));
+                    .containsExactlyInAnyOrderElementsOf(CommandMetadata.parseAll(reply));
         }
     }
 
@@ -45,14 +45,14 @@ class RedisFileTest {
     }
 
     @Test
-    void linesAreReadAsTheyAreWritten() {
+    void commandLinesRoundTrip() {
         for (CommandSpec spec : CommandTable.redis7().specs()) {
-            assertThat(ServerCommand.parse(spec.facts().text())).isEqualTo(spec.facts());
+            assertThat(CommandMetadata.parse(spec.metadata().format())).isEqualTo(spec.metadata());
         }
     }
 
     @Test
-    void everyHandlingIsOfACommandAndEveryCommandWithoutKeysHasOne() throws IOException {
+    void policiesReferToKnownCommandsAndCoverKeylessOnes() throws IOException {
         Path file = Generated.path(FOLDER + "treatments.tsv");
         List<String> handled = Files.readAllLines(file).stream()
                 .filter(line -> !line.startsWith("#"))
@@ -64,8 +64,8 @@ class RedisFileTest {
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(handled).filteredOn(name -> !names.contains(name)).hasSameElementsAs(OF_LATER_SERVERS);
         assertThat(CommandTable.redis7().specs())
-                .filteredOn(spec ->
-                        spec.note().contains("is not known") || spec.note().contains("known to it alone"))
+                .filteredOn(spec -> spec.note().contains("its effect is unknown")
+                        || spec.note().contains("cannot be determined from the request"))
                 .filteredOn(spec -> !CommandTable.redis7().isContainer(spec))
                 .isEmpty();
     }

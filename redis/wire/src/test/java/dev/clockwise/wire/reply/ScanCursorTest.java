@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ScanCursorTest {
     private static Value page(String cursor, Value... elements) {
         Value list = new Value.Values((byte) '*', List.of(elements));
-        return new Value.Values((byte) '*', List.of(new Value.Text(Words.word(cursor)), list));
+        return new Value.Values((byte) '*', List.of(new Value.Text(RespConversions.toArgument(cursor)), list));
     }
 
     @Test
@@ -20,7 +20,7 @@ class ScanCursorTest {
         assertThat(cursor.advance(page("18446744073709551615"))).isEmpty();
         assertThat(cursor.hasNext()).isTrue();
         assertThat(cursor.nextCommand(5))
-                .isDeepEqualTo(Words.command("SSCAN", key, "18446744073709551615", "COUNT", "5"));
+                .isDeepEqualTo(RespConversions.command("SSCAN", key, "18446744073709551615", "COUNT", "5"));
         assertThat(cursor.advance(page("0", new Value.Text(key)))).containsExactly(new Value.Text(key));
         assertThat(cursor.hasNext()).isFalse();
     }

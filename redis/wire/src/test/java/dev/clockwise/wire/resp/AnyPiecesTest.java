@@ -77,7 +77,7 @@ class AnyPiecesTest {
     }
 
     @Test
-    void ofRequestsGiveTheSame() {
+    void requestParsingIsIndependentOfFragmentation() {
         AtomicInteger errors = new AtomicInteger();
         AtomicInteger frames = new AtomicInteger();
         Property.check("requests are the same in any pieces", 5_000, random -> {
@@ -99,7 +99,7 @@ class AnyPiecesTest {
 
     /** A whole list takes the reader's short cut. Single bytes never do. */
     @Test
-    void ofLongListsGiveTheSame() {
+    void longArrayParsingIsIndependentOfFragmentation() {
         Property.check("long lists are the same in any pieces", 1_000, random -> {
             StringBuilder text = new StringBuilder("*" + random.nextInt(5, 10) + "\r\n");
             for (int i = 0; i < 9; i++) {
@@ -117,7 +117,7 @@ class AnyPiecesTest {
     }
 
     @Test
-    void ofRepliesGiveTheSame() {
+    void replyParsingIsIndependentOfFragmentation() {
         AtomicInteger errors = new AtomicInteger();
         AtomicInteger frames = new AtomicInteger();
         Property.check("replies are the same in any pieces", 5_000, random -> {

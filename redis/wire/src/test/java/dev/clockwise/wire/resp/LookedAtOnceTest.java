@@ -91,13 +91,13 @@ class LookedAtOnceTest {
     }
 
     @Test
-    void aCountingBufferCounts() {
+    void countingBufferRecordsReads() {
         byte[] line = bytes("+\\{1000*a}\\r\\n");
         assertThat(repliesTrickling(line)).isBetween((long) line.length, (long) TIMES * line.length);
     }
 
     @Test
-    void longLines() {
+    void longLinesAreScannedInLinearTime() {
         byte[] reply = bytes("+\\{65535*a}\\r\\n");
         assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * reply.length);
         byte[] inline = bytes("ECHO \\{65530*a}\\n");
@@ -107,7 +107,7 @@ class LookedAtOnceTest {
     }
 
     @Test
-    void anArrayOfAMillion() {
+    void millionElementArrayIsScannedInLinearTime() {
         byte[] reply = bytes("*1000000\\r\\n\\{1000000*:1\\r\\n}");
         assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * reply.length);
         byte[] request = bytes("*1000000\\r\\n\\{1000000*$1\\r\\na\\r\\n}");
@@ -115,7 +115,7 @@ class LookedAtOnceTest {
     }
 
     @Test
-    void blobsOfMegabytes() {
+    void largeBulkStringContentIsNotScanned() {
         int head = 50;
         byte[] reply = bytes("$4000000\\r\\n\\{4000000*a}\\r\\n");
         assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * head);

@@ -29,13 +29,13 @@ class MisbehavingPeersTest {
     }
 
     @Test
-    void theTableIsThere() throws IOException {
+    void malformedInputCasesAreLoaded() throws IOException {
         assertThat(rows()).hasSizeGreaterThan(80).extracting(Row::toString).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
     @MethodSource("rows")
-    void hasItsOutcomeHoweverItArrives(Row row) {
+    void outcomeIsIndependentOfFragmentation(Row row) {
         assertThat(row.read()).as("in whole").isEqualTo(row.outcome());
         assertThat(row.read(Outcome.everywhere(row.bytes()))).as("byte by byte").isEqualTo(row.outcome());
         for (int cut = 1; cut < row.bytes().length && row.bytes().length <= SHORT; cut++) {
@@ -45,7 +45,7 @@ class MisbehavingPeersTest {
 
     /** Redis says the same; or what the row says that it does otherwise. */
     @Test
-    void redisDoesWhatTheTableSays() throws Exception {
+    void realRedisMatchesExpectedOutcome() throws Exception {
         Map<String, String> expected = new LinkedHashMap<>();
         Map<String, String> actual = new HashMap<>();
         try (RedisServer server = RedisServer.start()) {

@@ -39,13 +39,13 @@ record Outcome(List<String> frames, String end) {
     /** Requests in whole: their frames. */
     static Outcome ofRequests(Limits limits, byte[] bytes, int... cuts) {
         RequestReader reader = new RequestReader(limits);
-        return of(in -> frame(reader.read(in)), reader::isAmidFrame, bytes, cuts);
+        return of(in -> frame(reader.read(in)), reader::hasPartialFrame, bytes, cuts);
     }
 
     /** Replies in whole: their frames. */
     static Outcome ofReplies(Limits limits, byte[] bytes, int... cuts) {
         ReplyReader reader = new ReplyReader(limits);
-        return of(reader::read, reader::isAmidFrame, bytes, cuts);
+        return of(reader::read, reader::hasPartialFrame, bytes, cuts);
     }
 
     private static @Nullable ByteBuf frame(@Nullable Request request) {
@@ -53,8 +53,8 @@ record Outcome(List<String> frames, String end) {
             return null;
         }
         ByteBuf rewritten = request.frame().alloc().buffer();
-        RespWriter writer = new RespWriter(rewritten, RespWriter.RESP2).array(request.arguments());
-        for (int i = 0; i < request.arguments(); i++) {
+        RespWriter writer = new RespWriter(rewritten, RespWriter.RESP2).array(request.argumentCount());
+        for (int i = 0; i < request.argumentCount(); i++) {
             writer.blob(request.argument(i));
         }
         assertThat(rewritten).as("the arguments lie where the request says").isEqualTo(request.frame());

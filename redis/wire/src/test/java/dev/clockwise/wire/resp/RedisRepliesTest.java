@@ -78,7 +78,7 @@ class RedisRepliesTest {
     }
 
     @Test
-    void ofVersion2() throws IOException {
+    void parsesRealResp2Replies() throws IOException {
         assertTypes(
                 "FLUSHALL", "+",
                 "SET k v", "+",
@@ -107,7 +107,7 @@ class RedisRepliesTest {
     }
 
     @Test
-    void ofVersion3() throws IOException {
+    void parsesRealResp3Replies() throws IOException {
         assertTypes(
                 "HELLO 3", "%",
                 "FLUSHALL", "+",
@@ -139,7 +139,7 @@ class RedisRepliesTest {
     }
 
     @Test
-    void ofEveryTypeThatRedisCanBeAskedFor() throws IOException {
+    void parsesEveryReplyType() throws IOException {
         assertTypes(
                 "HELLO 3", "%",
                 "DEBUG PROTOCOL string", "$",
@@ -158,7 +158,7 @@ class RedisRepliesTest {
     }
 
     @Test
-    void ofPushMessagesBetweenReplies() throws IOException {
+    void parsesPushMessagesBetweenReplies() throws IOException {
         assertTypes(
                 "HELLO 3", "%",
                 "CLIENT TRACKING ON", "+",
@@ -172,11 +172,11 @@ class RedisRepliesTest {
 
     /** Redis counts such a push message as an element: whoever passes on SUBSCRIBE within MULTI loses the connection. */
     @Test
-    void ofPushMessagesWithinAnArray() throws IOException {
+    void handlesPushMessagesWithinAnArray() throws IOException {
         byte[] bytes = ask(List.of("HELLO 3", "MULTI", "SUBSCRIBE a", "EXEC"));
         assertThat(Escaped.of(bytes)).endsWith("*1\\r\\n>3\\r\\n$9\\r\\nsubscribe\\r\\n$1\\r\\na\\r\\n:1\\r\\n");
         assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes).end())
-                .isEqualTo("error a push message must not lie in another value");
+                .isEqualTo("error a push message must not be nested in another value");
     }
 
     /** Scripts make the oddest replies. Each is one frame, and the next reply is found behind it. */
@@ -193,7 +193,7 @@ class RedisRepliesTest {
                 // Redis 7.0 repeats an unknown option in its error, with the CR or the LF.
                 "#!lua \\\"a\\\\nb\\\\rc\\\"\\nreturn 1"
             })
-    void ofScripts(String script) throws IOException {
+    void parsesScriptReplies(String script) throws IOException {
         assertThat(types(ask(List.of("HELLO 3", "EVAL \"" + script + "\" 0", "PING"))))
                 .matches("%.\\+");
     }

@@ -48,7 +48,7 @@ class RoundTripTest {
             }
             case 4 -> {
                 String text = word(random) + "\r\n\u00fc";
-                out.text(text);
+                out.verbatim(text);
                 yield text(text);
             }
             case 5 -> {
@@ -63,9 +63,9 @@ class RoundTripTest {
             }
             case 7 -> {
                 if (random.nextBoolean()) {
-                    out.nothing();
+                    out.nullValue();
                 } else {
-                    out.nothingOfArray();
+                    out.nullArray();
                 }
                 yield new Value.Nothing();
             }
@@ -122,7 +122,7 @@ class RoundTripTest {
     }
 
     @Test
-    void ofReplies() {
+    void repliesRoundTrip() {
         Property.check("written values are read", 3_000, random -> {
             boolean three = random.nextBoolean();
             UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
@@ -150,7 +150,7 @@ class RoundTripTest {
             }
             assertThat(frame.readableBytes()).as("indices stay").isEqualTo(written.readableBytes());
             assertThat(reader.read(in)).isNull();
-            assertThat(reader.isAmidFrame(in)).isTrue();
+            assertThat(reader.hasPartialFrame(in)).isTrue();
 
             assertThat(frame.refCnt()).as("a slice shares the memory").isEqualTo(in.refCnt());
             frame.release();
@@ -167,7 +167,7 @@ class RoundTripTest {
     }
 
     @Test
-    void ofRequests() {
+    void requestsRoundTrip() {
         Property.check("written requests are read", 2_000, random -> {
             byte[][] arguments = new byte[random.nextInt(1, 30)][];
             for (int i = 0; i < arguments.length; i++) {
@@ -178,12 +178,12 @@ class RoundTripTest {
             RequestReader reader = new RequestReader(Limits.DEFAULT);
             Request read = reader.read(written.frame());
             assertThat(read).isNotNull();
-            assertThat(read.arguments()).isEqualTo(arguments.length);
+            assertThat(read.argumentCount()).isEqualTo(arguments.length);
             for (int i = 0; i < arguments.length; i++) {
                 assertThat(read.argument(i)).isEqualTo(Unpooled.wrappedBuffer(arguments[i]));
                 assertThat(read.length(i)).isEqualTo(arguments[i].length);
             }
-            assertThat(reader.isAmidFrame(written.frame())).isFalse();
+            assertThat(reader.hasPartialFrame(written.frame())).isFalse();
             read.release();
             written.release();
             assertThat(written.frame().refCnt()).isZero();
@@ -194,22 +194,22 @@ class RoundTripTest {
     void aNameIsRecognizedInAnyCase() {
         Request request =
                 RequestReader.request(UnpooledByteBufAllocator.DEFAULT, Escaped.latin("gEt"), Escaped.latin("@"));
-        assertThat(request.is(0, "get")).isTrue();
-        assertThat(request.is(0, "set")).isFalse();
-        assertThat(request.is(0, "getx")).isFalse();
-        assertThat(request.is(1, "`")).isFalse();
+        assertThat(request.argumentEquals(0, "get")).isTrue();
+        assertThat(request.argumentEquals(0, "set")).isFalse();
+        assertThat(request.argumentEquals(0, "getx")).isFalse();
+        assertThat(request.argumentEquals(1, "`")).isFalse();
         request.release();
     }
 
     @Test
-    void linesEndOnlyWhereTheyEnd() {
+    void writerReplacesLineBreaksInSimpleStringsAndErrors() {
         ByteBuf out = Unpooled.buffer();
         new RespWriter(out, RespWriter.RESP3).simple("a\r\nb").error("ERR\n\r");
         assertThat(out.toString(StandardCharsets.US_ASCII)).isEqualTo("+a  b\r\n-ERR  \r\n");
     }
 
     @Test
-    void manyAttributesAreNoDeepStack() {
+    void manyAttributesDoNotOverflowStack() {
         byte[] bytes = Escaped.bytes("*1\\r\\n\\{200000*|0\\r\\n}|1\\r\\n+a\\r\\n*1\\r\\n:2\\r\\n:1\\r\\n");
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         ByteBuf frame = read(new ReplyReader(Limits.DEFAULT), in);
@@ -222,7 +222,7 @@ class RoundTripTest {
     }
 
     @Test
-    void deepValuesNeedNoDeepStack() {
+    void deepNestingDoesNotOverflowStack() {
         ByteBuf frame = Unpooled.wrappedBuffer(Escaped.bytes("\\{50000**2\\r\\n}\\{50001*:1\\r\\n}"));
         Value value = ValueParser.parse(frame);
         assertThat(value.toString()).isEqualTo("[".repeat(50_000) + "1" + ", 1]".repeat(50_000));
@@ -232,7 +232,7 @@ class RoundTripTest {
     }
 
     @Test
-    void onlyItsBytesLimitAnArray() {
+    void arrayIsLimitedOnlyByFrameSize() {
         assertThat(Outcome.ofReplies(Limits.DEFAULT, Escaped.latin("*100000000\r\n"))
                         .end())
                 .isEqualTo(Outcome.WAITS);
@@ -247,7 +247,7 @@ class RoundTripTest {
     }
 
     @Test
-    void bytesOfSimpleStringsStay() {
+    void simpleStringBytesArePreserved() {
         ByteBuf frame = Unpooled.wrappedBuffer(Escaped.bytes("+\\xff\\xc3\\r\\n"));
         assertThat(ValueParser.parse(frame)).isEqualTo(new Value.Text(new byte[] {(byte) 0xff, (byte) 0xc3}));
     }

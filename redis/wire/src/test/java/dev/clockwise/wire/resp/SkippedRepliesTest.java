@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SkippedRepliesTest {
     @Test
-    void aSkippedReplyEndsAtItsEndInAnyPieces() {
+    void findsEndOfSkippedReplyForAnyFragmentation() {
         String reply = "|1\r\n+a\r\n:1\r\n*4\r\n$100\r\n" + "\r\n".repeat(51) + "-" + "x\ry\n".repeat(30)
                 + "\r\n$0\r\n\r\n%1\r\n_\r\n$-1\r\n";
         byte[] bytes = (reply + "+next\r\n").getBytes(US_ASCII);

@@ -8,13 +8,13 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.catalog.ScriptPolicy;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.wire.command.Gather;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -29,18 +29,18 @@ public final class ClusterBackend extends AbstractBackend {
     /** A promoted replica has its primary's functions, and a copy would race with FUNCTION LOAD. */
     public static final ScriptPolicy SCRIPT_POLICY = new ScriptPolicy() {
         @Override
-        public boolean inheritsFunctions(RoutingTable before, RoutingTable now, Node node) {
-            return now.isActive(node) && !before.uses(node);
+        public boolean inheritsFunctions(RoutingTable previous, RoutingTable current, Node node) {
+            return current.isActive(node) && !previous.uses(node);
         }
     };
 
     private final ClusterRedirects redirects;
-    private final Function<ClientContext, SlotCalls> newSlotCalls;
+    private final Function<ClientContext, ClusterCallTracker> newCallTracker;
 
-    public ClusterBackend(FleetLoop loop, SlotPlanner planner, Scripts scripts) {
+    public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptRegistry scripts) {
         super(loop, planner, scripts);
         this.redirects = new ClusterRedirects(loop, Objects.requireNonNull(table.cluster()));
-        this.newSlotCalls = client -> new SlotCalls(client, redirects, scripts);
+        this.newCallTracker = client -> new ClusterCallTracker(client, redirects, scripts);
     }
 
     @Override
@@ -48,18 +48,20 @@ public final class ClusterBackend extends AbstractBackend {
         return redirects;
     }
 
-    /** A command for whole shards would overtake a redirected command. */
+    /** Commands that address whole shards, such as SCAN, could otherwise overtake a redirected command. */
     @Override
-    public boolean requiresEmptyPipeline(Treatment treatment) {
-        return SlotCalls.isForShard(treatment);
+    public boolean requiresEmptyPipeline(RoutingMode treatment) {
+        return ClusterCallTracker.isForShard(treatment);
     }
 
     @Override
     protected void write(Command command, Node node, Call call) {
-        if (command.spec().gather() == Gather.INFO) {
+        if (command.spec().aggregation() == ReplyAggregation.INFO) {
             super.write(command, node, call); // INFO reports the nodes that answer, so it never waits for a failover
         } else {
-            command.client().attachment(SlotCalls.class, newSlotCalls).send(planner(), command, node, call);
+            command.client()
+                    .attachment(ClusterCallTracker.class, newCallTracker)
+                    .send(planner(), command, node, call);
         }
     }
 
@@ -79,7 +81,7 @@ public final class ClusterBackend extends AbstractBackend {
             return reply;
         }
         reply.release();
-        return client.writing(out -> out.text(info.toString()
+        return client.encode(out -> out.verbatim(info.toString()
                 .replace("_mode:cluster", "_mode:standalone")
                 .replace("cluster_enabled:1", "cluster_enabled:0")));
     }
@@ -96,7 +98,7 @@ public final class ClusterBackend extends AbstractBackend {
             NodeConnection connection = transport(part.connection());
             part.commands()
                     .forEach(queued ->
-                            scripts.loadAhead(connection, queued.spec(), Unpooled.wrappedBuffer(queued.frame())));
+                            scripts.preload(connection, queued.spec(), Unpooled.wrappedBuffer(queued.frame())));
             redirects.sendAskingIfNeeded(exec, connection);
         }
         super.sendTransaction(exec, parts);

@@ -9,8 +9,8 @@ import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +22,8 @@ final class ClusterRedirects implements RedirectPolicy {
     /** A command that has blocked for longer starts a new series of redirects. */
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Within this time the router learns that a node has left the cluster. */
-    private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The time that the router needs to detect that a node has left the cluster. */
+    private static final long TOPOLOGY_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Watched transactions that are further apart do not count as retries of each other. */
     private static final long MAX_RETRY_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,10 +31,10 @@ final class ClusterRedirects implements RedirectPolicy {
     /** The redirects on a client's dedicated connection, which carries one command at a time. */
     private static final class History implements ClientContext.Attachment {
         private long commandNumber;
-        private @Nullable RedirectState ofCommand;
+        private @Nullable RedirectState commandState;
 
         /** The redirects of watched transactions since the last EXEC that ran. */
-        private @Nullable RedirectState ofWatches;
+        private @Nullable RedirectState watchState;
 
         private long watchRedirectedAt;
     }
@@ -47,27 +47,27 @@ final class ClusterRedirects implements RedirectPolicy {
         this.cluster = cluster;
     }
 
-    /** Returns the state after one more redirect; null if the call has waited long enough. */
+    /** Returns the state after one more redirect, or null if the call has timed out. */
     @Nullable
-    RedirectState follow(@Nullable RedirectState before, Redirect redirect, Node from) {
-        Node target = learn(redirect, from);
+    RedirectState nextState(@Nullable RedirectState previous, Redirect redirect, Node from) {
+        Node target = refreshAndResolveTarget(redirect, from);
         long now = loop.nanoTime();
-        long since = before == null ? now : before.sinceNanos();
+        long since = previous == null ? now : previous.sinceNanos();
         long failover = cluster.failoverWait().toNanos();
         long timeout = redirect.kind() == Redirect.Kind.DOWN
-                ? Math.max(failover, redirect.isUnserved() ? REREAD_NANOS : 0)
+                ? Math.max(failover, redirect.isSlotUnserved() ? TOPOLOGY_REFRESH_NANOS : 0)
                 : failover + loop.options().nodes().replyTimeout().toNanos();
         return now - since >= timeout || loop.isClosed()
                 ? null
-                : new RedirectState(since, before == null ? 1 : before.count() + 1, redirect, target);
+                : new RedirectState(since, previous == null ? 1 : previous.count() + 1, redirect, target);
     }
 
-    /** Lets the topology be read again. Returns the node that the redirect names, if that is known. */
-    private @Nullable Node learn(Redirect redirect, Node from) {
-        Node target = redirect.namesNode() ? cluster.primaryAt(redirect.address(), from) : null;
+    /** Triggers a topology refresh, and returns the redirect's target node if it is known. */
+    private @Nullable Node refreshAndResolveTarget(Redirect redirect, Node from) {
+        Node target = redirect.hasTarget() ? cluster.primaryAt(redirect.address(), from) : null;
         if (redirect.kind() == Redirect.Kind.DOWN) {
             cluster.stalled(null);
-        } else if (redirect.namesNode() && target == null) {
+        } else if (redirect.hasTarget() && target == null) {
             cluster.stalled(from);
         } else if (redirect.kind() == Redirect.Kind.MOVED) {
             cluster.redirected(from);
@@ -77,17 +77,17 @@ final class ClusterRedirects implements RedirectPolicy {
 
     @Override
     public @Nullable Redirect parse(String error) {
-        return Redirect.in(error);
+        return Redirect.parse(error);
     }
 
     @Override
     public @Nullable Redirect parse(ByteBuf reply) {
-        return Redirect.in(reply);
+        return Redirect.parse(reply);
     }
 
     @Override
-    public @Nullable Redirect after(Failure failure, boolean readOnly) {
-        return Redirect.after(failure, readOnly);
+    public @Nullable Redirect fromFailure(Failure failure, boolean readOnly) {
+        return Redirect.fromFailure(failure, readOnly);
     }
 
     @Override
@@ -100,9 +100,9 @@ final class ClusterRedirects implements RedirectPolicy {
     @Override
     public boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
         History history = historyOf(command.client());
-        history.ofCommand = follow(blockedNanos > BLOCKED_NANOS ? null : stateOf(command), redirect, from);
-        history.commandNumber = command.number();
-        return schedule(history.ofCommand, retry);
+        history.commandState = nextState(blockedNanos > BLOCKED_NANOS ? null : stateOf(command), redirect, from);
+        history.commandNumber = command.sequence();
+        return schedule(history.commandState, retry);
     }
 
     @Override
@@ -111,20 +111,20 @@ final class ClusterRedirects implements RedirectPolicy {
         boolean consecutive = redirect.kind() == Redirect.Kind.DOWN
                 && loop.nanoTime() - history.watchRedirectedAt < MAX_RETRY_GAP_NANOS;
         history.watchRedirectedAt = loop.nanoTime();
-        history.ofWatches = follow(consecutive ? history.ofWatches : null, redirect, from);
-        return schedule(history.ofWatches, reply);
+        history.watchState = nextState(consecutive ? history.watchState : null, redirect, from);
+        return schedule(history.watchState, reply);
     }
 
     private boolean schedule(@Nullable RedirectState state, Runnable task) {
         if (state != null) {
-            loop.after(state.delayNanos(), task);
+            loop.schedule(state.delayNanos(), task);
         }
         return state != null;
     }
 
     @Override
     public void onTransactionAccepted(ClientContext client) {
-        historyOf(client).ofWatches = null;
+        historyOf(client).watchState = null;
     }
 
     @Override
@@ -148,10 +148,12 @@ final class ClusterRedirects implements RedirectPolicy {
 
     private static @Nullable RedirectState stateOf(Command command) {
         History history = historyOf(command.client());
-        return history.commandNumber == command.number() ? history.ofCommand : null;
+        return history.commandNumber == command.sequence() ? history.commandState : null;
     }
 
-    /** Sends {@code ASKING} if the command needs it on this connection. The command must follow at once. */
+    /**
+     * Sends {@code ASKING} if the command needs it on this connection. The command must be sent immediately afterward.
+     */
     void sendAskingIfNeeded(Command command, NodeConnection connection) {
         RedirectState state = stateOf(command);
         Node target = state != null && state.needsAsking() ? state.target(loop.adoptedTable()) : null;
@@ -161,6 +163,6 @@ final class ClusterRedirects implements RedirectPolicy {
     }
 
     static void sendAndForget(NodeConnection connection, String command) {
-        connection.send(new OwnCall(OwnCall.encode(command), reply -> {}, failure -> {}));
+        connection.send(new InternalCall(InternalCall.encode(command), reply -> {}, failure -> {}));
     }
 }

@@ -3,8 +3,8 @@ package dev.clockwise.router.command.aggregate;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.router.node.InternalCall;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -17,17 +17,17 @@ public final class Modules {
 
     private Modules() {}
 
-    /** Asks by HELLO, which lists the same modules but needs no admin permission at the nodes. */
+    /** Queries the nodes with HELLO, which lists the same modules but needs no admin permission. */
     public static void list(Command command, Backend backend) {
         List<Node> nodes = backend.planner().everyNode();
-        Broadcast.read(command, backend, nodes, () -> OwnCall.encode("HELLO"), replies -> {
+        Broadcast.read(command, backend, nodes, () -> InternalCall.encode("HELLO"), replies -> {
             Map<String, Long> common = versions(replies[0]);
             for (ByteBuf reply : replies) {
                 Map<String, Long> versions = versions(reply);
                 common.keySet().retainAll(versions.keySet());
                 common.replaceAll((name, version) -> Math.min(version, versions.getOrDefault(name, version)));
             }
-            return command.client().writing(out -> {
+            return command.client().encode(out -> {
                 out.array(common.size());
                 common.forEach((name, version) -> {
                     out.map(4).blob("name").blob(name).blob("ver").integer(version);
@@ -50,7 +50,7 @@ public final class Modules {
 
     private static Value field(Value map, String name) {
         List<Value> pairs = map instanceof Value.Values values ? values.values() : List.of();
-        int index = pairs.indexOf(new Value.Text(Words.word(name)));
+        int index = pairs.indexOf(new Value.Text(RespConversions.toArgument(name)));
         return index < 0 ? new Value.Nothing() : pairs.get(index + 1);
     }
 }

@@ -25,12 +25,13 @@ public final class SlowLog {
     public static void get(Command command, Backend backend) {
         List<Node> nodes = backend.planner().everyNode();
         Request request = command.request();
-        String count = request.arguments() > 2 ? request.argument(2).toString(StandardCharsets.UTF_8) : DEFAULT_COUNT;
+        String count =
+                request.argumentCount() > 2 ? request.argument(2).toString(StandardCharsets.UTF_8) : DEFAULT_COUNT;
         // The nodes reject an invalid count, and -1 means all entries.
         int limit = count.matches("[0-9]{1,9}") ? Integer.parseInt(count) : Integer.MAX_VALUE;
         Broadcast.read(command, backend, nodes, request.frame()::retainedDuplicate, replies -> {
             List<Entry> entries = newest(nodes, replies, limit);
-            return command.client().writing(out -> write(entries, out));
+            return command.client().encode(out -> write(entries, out));
         });
     }
 
@@ -38,9 +39,9 @@ public final class SlowLog {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < replies.length; i++) {
             int position = 0;
-            for (ByteBuf entry : ReplyJoins.elements(replies[i])) {
-                List<ByteBuf> fields = ReplyJoins.elements(entry);
-                long timestamp = ReplyJoins.number(fields.get(TIMESTAMP_FIELD));
+            for (ByteBuf entry : ReplyMerger.elements(replies[i])) {
+                List<ByteBuf> fields = ReplyMerger.elements(entry);
+                long timestamp = ReplyMerger.parseInteger(fields.get(TIMESTAMP_FIELD));
                 entries.add(new Entry(nodes.get(i), timestamp, position++, fields));
             }
         }

@@ -1,30 +1,32 @@
 package dev.clockwise.router.command.blocking;
 
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** The timeout among the words of a blocking command. */
+/** Reads and rewrites the timeout argument of a blocking command. */
 final class BlockTimeout {
-    /** Redis rounds down, and 0 means for ever. */
-    private static final long LEAST_MILLIS = 5;
+    /** Keeps a shortened timeout above 0, because Redis rounds down and 0 means no timeout. */
+    private static final long MIN_TIMEOUT_MILLIS = 5;
 
     private BlockTimeout() {}
 
-    /** The timeout in milliseconds. It is 0 if there is none, and for a command of a module, whose form is unknown. */
-    static long millis(String command, byte[][] words) {
-        int at = place(command, words);
-        return at < 0 ? 0 : (long) Math.max(0, number(words[at]) * (isInSeconds(command) ? 1000 : 1));
+    /** Returns the timeout in milliseconds, or 0 if there is none or the command's syntax is unknown. */
+    static long millis(String command, byte[][] arguments) {
+        int index = timeoutIndex(command, arguments);
+        return index < 0 ? 0 : (long) Math.max(0, parseNumber(arguments[index]) * (isInSeconds(command) ? 1000 : 1));
     }
 
-    /** The same command with the time that is left. */
-    static byte[][] shortened(String command, byte[][] words, long waitedMillis) {
-        byte[][] shortened = words.clone();
-        long millis = millis(command, words);
+    /** Returns the arguments with the time already waited subtracted from the timeout. */
+    static byte[][] withRemainingTimeout(String command, byte[][] arguments, long waitedMillis) {
+        byte[][] shortened = arguments.clone();
+        long millis = millis(command, arguments);
         if (millis > 0) {
-            long left = Math.max(LEAST_MILLIS, millis - waitedMillis);
-            shortened[place(command, words)] = Words.word(
-                    isInSeconds(command) ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
+            long remainingMillis = Math.max(MIN_TIMEOUT_MILLIS, millis - waitedMillis);
+            shortened[timeoutIndex(command, arguments)] = RespConversions.toArgument(
+                    isInSeconds(command)
+                            ? String.format(Locale.ROOT, "%.3f", remainingMillis / 1000.0)
+                            : Long.toString(remainingMillis));
         }
         return shortened;
     }
@@ -33,30 +35,30 @@ final class BlockTimeout {
         return !command.startsWith("xread");
     }
 
-    private static int place(String command, byte[][] words) {
+    private static int timeoutIndex(String command, byte[][] arguments) {
         return switch (command) {
-            case "blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax" -> words.length - 1;
+            case "blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax" -> arguments.length - 1;
             case "blmpop", "bzmpop" -> 1;
-            case "xread", "xreadgroup" -> afterBlock(words);
+            case "xread", "xreadgroup" -> indexAfterBlockOption(arguments);
             default -> -1;
         };
     }
 
-    private static int afterBlock(byte[][] words) {
-        int at = 1;
-        while (at + 1 < words.length) {
-            String word = new String(words[at], StandardCharsets.US_ASCII);
-            if (word.equalsIgnoreCase("block")) {
-                return at + 1;
+    private static int indexAfterBlockOption(byte[][] arguments) {
+        int index = 1;
+        while (index + 1 < arguments.length) {
+            String argument = new String(arguments[index], StandardCharsets.US_ASCII);
+            if (argument.equalsIgnoreCase("block")) {
+                return index + 1;
             }
-            at += word.equalsIgnoreCase("group") ? 3 : 1;
+            index += argument.equalsIgnoreCase("group") ? 3 : 1;
         }
         return -1;
     }
 
-    private static double number(byte[] word) {
+    private static double parseNumber(byte[] argument) {
         try {
-            return Double.parseDouble(new String(word, StandardCharsets.US_ASCII));
+            return Double.parseDouble(new String(argument, StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {
             return 0;
         }

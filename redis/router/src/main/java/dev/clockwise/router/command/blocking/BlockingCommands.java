@@ -15,7 +15,7 @@ import dev.clockwise.router.node.Backoff;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -31,18 +31,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
+ * Runs blocking commands such as BLPOP, each on a pooled dedicated connection. Confined to one event loop.
  *
- * <p>When its key moves, the old node is asked to unblock it. The command's own reply then decides: an element goes to
- * the client, and UNBLOCKED sends the command to the new owner. Closing the connection instead could lose an element.
- * Each version of a move unblocks all commands in this way, because a blocked connection cannot take its new name.
+ * <p>When a key moves, the router sends CLIENT UNBLOCK to the old owner. If the command returns an element, the client
+ * receives it; if it returns UNBLOCKED, it is resent to the new owner. Closing the connection instead could lose an
+ * element. During a move, every new topology version unblocks all commands in this way, because a blocked connection
+ * cannot report the version with CLIENT SETNAME.
  */
 public final class BlockingCommands {
     private static final Backoff UNBLOCK_BACKOFF = Backoff.ofMillis(1, 50);
 
     private final FleetLoop loop;
 
-    private final Map<ClientContext, Wait> waits = new LinkedHashMap<>();
+    private final Map<ClientContext, BlockedCall> blockedCalls = new LinkedHashMap<>();
 
     public BlockingCommands(FleetLoop loop) {
         this.loop = loop;
@@ -51,185 +52,194 @@ public final class BlockingCommands {
     /** Sends a blocking command. A later attempt blocks only for the rest of the timeout. */
     public void serve(Command command, Backend backend) {
         ClientSession session = command.session();
-        byte[][] words = new byte[command.request().arguments()][];
-        Arrays.setAll(words, i -> ByteBufUtil.getBytes(command.request().argument(i)));
+        byte[][] arguments = new byte[command.request().argumentCount()][];
+        Arrays.setAll(arguments, i -> ByteBufUtil.getBytes(command.request().argument(i)));
         session.awaitReplies();
         long now = loop.nanoTime();
-        if (command.blockedAt().isEmpty()) {
-            command.blockedAt(now);
-        } else if (session.hasInputEnded()) {
-            session.end();
+        if (command.blockedAtNanos().isEmpty()) {
+            command.blockedAtNanos(now);
+        } else if (session.isInputClosed()) {
+            session.closeGracefully();
             command.pending().complete(Unpooled.EMPTY_BUFFER);
             return;
         }
         Node owner = backend.planner().blockingNode(command.spec(), command.request());
         Node node = backend.redirects().target(command, owner);
         backend.checkLimits(command);
-        long waited = TimeUnit.NANOSECONDS.toMillis(now - command.blockedAt().getAsLong());
-        byte[][] sent =
-                waited == 0 ? words : BlockTimeout.shortened(command.spec().name(), words, waited);
-        ByteBuf frame = waited == 0
+        long waitedMillis =
+                TimeUnit.NANOSECONDS.toMillis(now - command.blockedAtNanos().getAsLong());
+        byte[][] sent = waitedMillis == 0
+                ? arguments
+                : BlockTimeout.withRemainingTimeout(command.spec().name(), arguments, waitedMillis);
+        ByteBuf frame = waitedMillis == 0
                 ? command.request().frame().retain()
                 : RequestReader.request(ByteBufAllocator.DEFAULT, sent).frame();
-        Wait wait = new Wait(command, words, frame, backend, DedicatedConnection.borrow(session, node));
-        waits.put(command.client(), wait);
+        BlockedCall call =
+                new BlockedCall(command, arguments, frame, backend, DedicatedConnection.borrow(session, node));
+        blockedCalls.put(command.client(), call);
         if (command.spec().name().equals("xread")) {
-            StreamEnds.note(wait.connection, words, wait.keys);
+            StreamIdResolver.resolve(call.connection, arguments, call.keys);
         }
-        backend.sendBlocking(command, wait.connection, wait);
-        if (session.hasInputEnded()) {
-            inputEnded(command.client());
+        backend.sendBlocking(command, call.connection, call);
+        if (session.isInputClosed()) {
+            onInputClosed(command.client());
         }
     }
 
-    /** A client has closed its side, and may be gone. As at Redis, it gets an element that is there, but waits for none. */
-    public void inputEnded(ClientContext client) {
-        Wait wait = waits.get(client);
-        if (wait != null && !wait.recalled) {
-            wait.recalled = true;
-            // An element that comes meanwhile may be lost. So this begins as soon as the command is sent.
+    /**
+     * Unblocks the command of a client that has half-closed its connection. As in Redis, the client still receives an
+     * element that is already available.
+     */
+    public void onInputClosed(ClientContext client) {
+        BlockedCall call = blockedCalls.get(client);
+        if (call != null && !call.unblockRequested) {
+            call.unblockRequested = true;
+            // Unblock as soon as the command is sent, because an element that arrives in the meantime may be lost.
             CompletableFuture<?> unused =
-                    wait.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(wait)), 1));
+                    call.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(call)), 1));
         }
     }
 
-    /** About how many bytes are kept for a client's command: its words, and its keys once more. */
+    /** Returns the approximate memory retained for a client's blocked command. */
     public long bytes(ClientContext client) {
-        Wait wait = waits.isEmpty() ? null : waits.get(client);
-        return wait == null ? 0 : wait.keptBytes;
+        BlockedCall call = blockedCalls.isEmpty() ? null : blockedCalls.get(client);
+        return call == null ? 0 : call.retainedBytes;
     }
 
-    /** Returns whether a command of the client waits at a node. */
+    /** Returns whether the client has a blocked command. */
     public boolean isBlocked(ClientContext client) {
-        return !waits.isEmpty() && waits.containsKey(client);
+        return !blockedCalls.isEmpty() && blockedCalls.containsKey(client);
     }
 
-    /** A client is gone, so its command must take no element. */
-    public void left(ClientContext client) {
-        Wait wait = waits.remove(client);
-        if (wait != null) {
-            wait.connection.abort();
+    /** Aborts the command of a disconnected client, so that it does not consume an element. */
+    public void onClientClosed(ClientContext client) {
+        BlockedCall call = blockedCalls.remove(client);
+        if (call != null) {
+            call.connection.abort();
         }
     }
 
     /** Unblocks the commands that must be sent again under a new table. */
-    public void tableChanged(Planner planner) {
-        Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
-        for (Wait wait : waits.values()) {
-            Node node = wait.connection.node();
-            if (!wait.recalled && !planner.mayStayBlocked(node, wait.keys, wait.version)) {
-                wait.recalled = true;
+    public void onTableChanged(RoutePlanner planner) {
+        Map<Endpoint, List<BlockedCall>> moved = new LinkedHashMap<>();
+        for (BlockedCall call : blockedCalls.values()) {
+            Node node = call.connection.node();
+            if (!call.unblockRequested && !planner.mayStayBlocked(node, call.keys, call.version)) {
+                call.unblockRequested = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
-                        .add(wait);
+                        .add(call);
             }
         }
         moved.values().forEach(atNode -> unblock(atNode, 1));
     }
 
-    /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet, or the node may be busy. */
-    private void unblock(List<Wait> moved, int attempt) {
-        moved.removeIf(wait -> wait.ended || wait.connection.isClosed());
+    /**
+     * Unblocks commands on one node. Retries until all have completed, because a command may not have reached the node
+     * yet, or the node may be busy.
+     */
+    private void unblock(List<BlockedCall> moved, int attempt) {
+        moved.removeIf(call -> call.completed || call.connection.isClosed());
         if (moved.isEmpty()) {
             return;
         }
         CompletableFuture<?> unused = DedicatedConnection.unblock(
-                        loop, moved.stream().map(wait -> wait.connection).toList())
-                .whenComplete((done, problem) ->
-                        loop.after(UNBLOCK_BACKOFF.delayNanos(attempt), () -> unblock(moved, attempt + 1)));
+                        loop, moved.stream().map(call -> call.connection).toList())
+                .whenComplete((done, error) ->
+                        loop.schedule(UNBLOCK_BACKOFF.delayNanos(attempt), () -> unblock(moved, attempt + 1)));
     }
 
-    /** A command that waits at one node. */
-    private final class Wait extends RelayedCall {
+    /** A command that is blocked on one node. */
+    private final class BlockedCall extends RelayedCall {
         private final Command command;
-        /** With the timeout as the client sent it. */
-        private final byte[][] words;
+        /** The original arguments, including the client's full timeout. */
+        private final byte[][] arguments;
 
         private final List<byte[]> keys;
         private final DedicatedConnection connection;
         private final RedirectPolicy redirects;
-        private final long keptBytes;
+        private final long retainedBytes;
 
-        /** Of the table that it was sent by. */
+        /** The version of the routing table under which the command was sent. */
         private final long version;
 
         private final long generation;
-        private final long sentAt = loop.nanoTime();
+        private final long sentAtNanos = loop.nanoTime();
 
-        /** Whether the node is asked to unblock it. */
-        private boolean recalled;
+        private boolean unblockRequested;
 
-        private boolean ended;
+        private boolean completed;
 
-        Wait(Command command, byte[][] words, ByteBuf frame, Backend backend, DedicatedConnection connection) {
+        BlockedCall(
+                Command command, byte[][] arguments, ByteBuf frame, Backend backend, DedicatedConnection connection) {
             super(command.pending(), frame, false);
-            Planner planner = backend.planner();
+            RoutePlanner planner = backend.planner();
             RoutingTable table = planner.table();
             this.redirects = backend.redirects();
-            this.words = words;
+            this.arguments = arguments;
             this.command = command;
             this.version = table.version();
             this.generation = table.generation();
             this.keys = planner.keysOf(command.spec(), command.request());
             this.connection = connection;
-            this.keptBytes = 2L * frame.readableBytes();
+            this.retainedBytes = 2L * frame.readableBytes();
         }
 
-        private boolean follows(Redirect redirect, long blockedNanos) {
-            return redirects.scheduleRetry(command, redirect, connection.node(), blockedNanos, this::sendAgain);
+        private boolean scheduleRetry(Redirect redirect, long blockedNanos) {
+            return redirects.scheduleRetry(command, redirect, connection.node(), blockedNanos, this::resend);
         }
 
-        private void sendAgain() {
-            command.retryWith(words);
+        private void resend() {
+            command.retryWith(arguments);
         }
 
         @Override
-        protected long blocksNanos() {
-            long millis = BlockTimeout.millis(command.spec().name(), words);
+        protected long maxBlockNanos() {
+            long millis = BlockTimeout.millis(command.spec().name(), arguments);
             return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
         @Override
-        protected void answered(ByteBuf reply) {
-            waits.remove(command.client());
-            ended = true;
+        protected void onReply(ByteBuf reply) {
+            blockedCalls.remove(command.client());
+            completed = true;
             Redirect redirect = redirects.parse(reply);
-            if (redirect != null && redirect.kind() == Redirect.Kind.AGAIN) {
+            if (redirect != null && redirect.kind() == Redirect.Kind.TRY_AGAIN) {
                 connection.close(); // a demoted primary closes it after UNBLOCKED
             }
-            CompletableFuture<?> free = connection.release();
-            if (recalled
+            CompletableFuture<?> released = connection.release();
+            if (unblockRequested
                     && RedisProtocol.isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
-                CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain());
+                CompletableFuture<?> unused = released.whenComplete((done, error) -> resend());
             } else if (redirect != null) {
                 reply.release();
-                if (!follows(redirect, loop.nanoTime() - sentAt)) {
-                    command.pending().error(redirect.forClient());
+                if (!scheduleRetry(redirect, loop.nanoTime() - sentAtNanos)) {
+                    command.pending().error(redirect.clientError());
                 }
             } else {
-                super.answered(reply);
+                super.onReply(reply);
             }
         }
 
         @Override
-        protected void failed(Failure failure) {
-            waits.remove(command.client());
+        protected void onFailure(Failure failure) {
+            blockedCalls.remove(command.client());
             connection.abort();
             if (failure.kind() == Failure.Kind.UNKNOWN) {
-                super.failed(failure);
+                super.onFailure(failure);
                 return;
             }
-            Redirect redirect = redirects.after(failure, false);
-            if (redirect != null && follows(redirect, 0)) {
+            Redirect redirect = redirects.fromFailure(failure, false);
+            if (redirect != null && scheduleRetry(redirect, 0)) {
                 return;
             }
-            // It was not sent. Perhaps a move has fenced the node while the connection was opened.
-            loop.loop().execute(() -> {
+            // The command was not sent, possibly because a move fenced the node while the connection was opening.
+            loop.eventLoop().execute(() -> {
                 if (!loop.isClosed() && loop.table().generation() != generation) {
-                    sendAgain();
+                    resend();
                 } else {
-                    super.failed(failure);
+                    super.onFailure(failure);
                 }
             });
         }

@@ -5,11 +5,11 @@ import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.command.aggregate.ReplyJoins;
+import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -19,25 +19,25 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * HSCAN, SSCAN and ZSCAN. Each server has its own order of elements, so its cursor means nothing to another server. The
- * client's cursor is the server's cursor, followed by a mark of that server. If the mark does not fit, the scan begins again.
- * So it misses no element, but it may show elements twice.
+ * Handles HSCAN, SSCAN and ZSCAN. A cursor is valid only on the server that issued it, so the client's cursor combines
+ * the server's cursor with a hash of the server address. If the key has moved, the hash no longer matches and the scan
+ * restarts. A scan therefore misses no element, but may return duplicates.
  */
 public final class ElementScans {
-    /** With these, a cursor is below 2^53 while the server's cursor has 32 bits. */
-    private static final int MARK_BITS = 21;
+    /** Keeps the client's cursor below 2^53 for 32-bit server cursors. */
+    private static final int SERVER_HASH_BITS = 21;
 
-    private static final int MARK_MASK = (1 << MARK_BITS) - 1;
+    private static final int SERVER_HASH_MASK = (1 << SERVER_HASH_BITS) - 1;
     private static final int CURSOR_ARGUMENT = 2;
 
-    /** A cursor without a node's mark, so the scan begins again. */
-    private static final long RESTART_CURSOR = 1L << MARK_BITS;
+    /** A cursor that matches no server and therefore restarts the scan. */
+    private static final long RESTART_CURSOR = 1L << SERVER_HASH_BITS;
 
     private ElementScans() {}
 
     /** Sends a scan to the node of its key. */
     public static void send(Command command, Backend backend) {
-        Plan.Part part = backend.planner()
+        RoutePlan.Part part = backend.planner()
                 .plan(command.spec(), command.request())
                 .parts()
                 .get(0);
@@ -48,67 +48,70 @@ public final class ElementScans {
         backend.sendRead(command, part.node(), reply.call(0, forServer(part.node(), part.frame()), true));
     }
 
-    /** The command with the server's own cursor. It takes the frame, and the caller owns the result. */
+    /** Rewrites a command to use the server's cursor. Takes ownership of the frame; the caller owns the result. */
     public static ByteBuf forServer(Node node, ByteBuf frame) {
-        List<ByteBuf> words = ValueParser.elements(frame);
+        List<ByteBuf> arguments = ValueParser.elements(frame);
         long cursor;
         try {
-            cursor = cursor(words.get(CURSOR_ARGUMENT));
+            cursor = parseCursor(arguments.get(CURSOR_ARGUMENT));
         } catch (NumberFormatException e) {
-            return frame; // The server has the right error.
+            return frame; // Let the server report the invalid cursor.
         }
         if (cursor == 0) {
             return frame;
         }
-        long there = (cursor & MARK_MASK) == mark(node) ? cursor >>> MARK_BITS : 0;
-        ByteBuf changed = ByteBufAllocator.DEFAULT.ioBuffer(frame.readableBytes());
-        RespWriter out = new RespWriter(changed, RespWriter.RESP2).array(words.size());
-        words.subList(0, CURSOR_ARGUMENT).forEach(out::raw);
-        out.blob(Long.toString(there));
-        words.subList(CURSOR_ARGUMENT + 1, words.size()).forEach(out::raw);
+        long serverCursor = (cursor & SERVER_HASH_MASK) == serverHash(node) ? cursor >>> SERVER_HASH_BITS : 0;
+        ByteBuf rewritten = ByteBufAllocator.DEFAULT.ioBuffer(frame.readableBytes());
+        RespWriter out = new RespWriter(rewritten, RespWriter.RESP2).array(arguments.size());
+        arguments.subList(0, CURSOR_ARGUMENT).forEach(out::raw);
+        out.blob(Long.toString(serverCursor));
+        arguments.subList(CURSOR_ARGUMENT + 1, arguments.size()).forEach(out::raw);
         frame.release();
-        return changed;
+        return rewritten;
     }
 
-    /** The reply with a marked cursor, or with one that restarts the scan. The server's reply stays the caller's. */
+    /**
+     * Rewrites a reply to use a client cursor, or the restart cursor. The caller retains ownership of {@code reply}.
+     */
     private static ByteBuf forClient(ClientContext client, Node node, ByteBuf reply, boolean restart) {
         List<ByteBuf> page = ValueParser.elements(reply);
-        long there = page.size() == 2 ? cursor(page.get(0)) : 0;
-        if (page.size() != 2 || (there == 0 && !restart)) {
+        long serverCursor = page.size() == 2 ? parseCursor(page.get(0)) : 0;
+        if (page.size() != 2 || (serverCursor == 0 && !restart)) {
             return reply.retainedDuplicate();
         }
-        if (there >>> (Long.SIZE - 1 - MARK_BITS) != 0) {
-            return KeyListing.cursorTooLarge(client, there);
+        if (serverCursor >>> (Long.SIZE - 1 - SERVER_HASH_BITS) != 0) {
+            return KeyListing.cursorTooLarge(client, serverCursor);
         }
-        String marked = Long.toString(restart ? RESTART_CURSOR : (there << MARK_BITS) | mark(node));
-        return client.writing(out -> out.array(2).blob(marked).raw(page.get(1)));
+        String clientCursor =
+                Long.toString(restart ? RESTART_CURSOR : (serverCursor << SERVER_HASH_BITS) | serverHash(node));
+        return client.encode(out -> out.array(2).blob(clientCursor).raw(page.get(1)));
     }
 
-    /** The same for the reply of EXEC. {@code scans} has the places of the scans among its commands. */
+    /** Rewrites the cursors in an EXEC reply. {@code scans} holds the indexes of the scan commands. */
     public static ByteBuf forClient(ClientContext client, Node node, ByteBuf reply, BitSet scans) {
         List<ByteBuf> replies = new ArrayList<>(ValueParser.elements(reply));
         if (reply.getByte(reply.readerIndex()) != '*' || replies.size() < scans.length()) {
-            return reply.retainedDuplicate(); // Nothing was done.
+            return reply.retainedDuplicate(); // The transaction was not executed.
         }
-        List<ByteBuf> made = new ArrayList<>();
+        List<ByteBuf> rewrittenPages = new ArrayList<>();
         try {
-            scans.stream().forEach(place -> {
-                ByteBuf page = forClient(client, node, replies.get(place), false);
-                made.add(page);
-                replies.set(place, page);
+            scans.stream().forEach(index -> {
+                ByteBuf page = forClient(client, node, replies.get(index), false);
+                rewrittenPages.add(page);
+                replies.set(index, page);
             });
-            return ReplyJoins.array(replies, client);
+            return ReplyMerger.array(replies, client);
         } finally {
-            made.forEach(ByteBuf::release);
+            rewrittenPages.forEach(ByteBuf::release);
         }
     }
 
-    private static long cursor(ByteBuf blob) {
+    private static long parseCursor(ByteBuf blob) {
         return Long.parseUnsignedLong(ValueParser.parse(blob).toString());
     }
 
-    /** It is above 0, and the same in all routers. The node's id does not count. */
-    private static long mark(Node node) {
-        return 1 + Revision.digest(Words.word(MovingKeys.server(node))) % MARK_MASK;
+    /** Returns a positive hash of the server address, which is identical in all routers. */
+    private static long serverHash(Node node) {
+        return 1 + Revision.digest(RespConversions.toArgument(MovingKeys.server(node))) % SERVER_HASH_MASK;
     }
 }

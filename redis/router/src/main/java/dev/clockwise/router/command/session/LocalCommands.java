@@ -2,7 +2,7 @@ package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.ClientSession;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -10,13 +10,13 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** What the router answers itself. Thread-safe. */
+/** Handles the commands that the router answers without contacting a node. Thread-safe. */
 public final class LocalCommands {
 
-    private final Clients clients;
-    private final Login login;
+    private final ClientRegistry clients;
+    private final AuthCommands login;
 
-    public LocalCommands(Clients clients, Login login) {
+    public LocalCommands(ClientRegistry clients, AuthCommands login) {
         this.clients = clients;
         this.login = login;
     }
@@ -25,21 +25,21 @@ public final class LocalCommands {
         switch (command.spec().name()) {
             case "hello" -> login.hello(client, command);
             case "select" -> {
-                Planner.requireDatabaseZero(command.request());
-                command.answer("OK");
+                RoutePlanner.requireDatabaseZero(command.request());
+                command.reply("OK");
             }
             case "auth" -> login.auth(client, command);
             case "client|setname" -> setName(client, command);
             case "reset" -> reset(client, command);
             case "quit" -> {
-                command.answer("OK");
-                command.session().end();
+                command.reply("OK");
+                command.session().closeGracefully();
             }
-            default -> command.answer(out -> answer(client, command.spec(), command.request(), out));
+            default -> command.reply(out -> writeReply(client, command.spec(), command.request(), out));
         }
     }
 
-    private void answer(RedisClient client, CommandSpec spec, Request request, RespWriter out) {
+    private void writeReply(RedisClient client, CommandSpec spec, Request request, RespWriter out) {
         switch (spec.name()) {
             case "ping" -> ping(client, request, out);
             case "echo" -> out.blob(request.argument(1));
@@ -49,26 +49,26 @@ public final class LocalCommands {
             case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {
                 if (client.name().isEmpty()) {
-                    out.nothing();
+                    out.nullValue();
                 } else {
                     out.blob(client.name());
                 }
             }
             case "client|setinfo" -> out.simple("OK");
-            // redis-cli goes on only after these very words.
+            // redis-cli continues only if it receives exactly this error text.
             case "readonly", "readwrite" -> out.error("ERR This instance has cluster support disabled");
-            case "client|info" -> out.text(line(client));
+            case "client|info" -> out.verbatim(clientListLine(client));
             case "client|list" -> {
                 StringBuilder lines = new StringBuilder();
-                clients.all().forEach(each -> lines.append(line(each)));
-                out.text(lines.toString());
+                clients.all().forEach(other -> lines.append(clientListLine(other)));
+                out.verbatim(lines.toString());
             }
-            default -> out.error("ERR command '" + spec.name() + "' is refused: the router has no answer of its own");
+            default -> out.error("ERR command '" + spec.name() + "' is not implemented by the router");
         }
     }
 
-    /** Whether a command ends what the client has begun, so that it is served within a transaction too. */
-    public static boolean isEnd(CommandSpec spec) {
+    /** Returns whether a command is executed immediately even inside MULTI. */
+    public static boolean bypassesTransaction(CommandSpec spec) {
         return spec.name().equals("reset") || spec.name().equals("quit");
     }
 
@@ -79,18 +79,18 @@ public final class LocalCommands {
 
         client.switchProtocol(RespWriter.RESP2);
         client.name("");
-        client.user(Users.DEFAULT_USER);
-        client.session().requests().loggedIn(false);
-        client.subscriptions().leaveAll(() -> command.answer("RESET"));
+        client.user(Authenticator.DEFAULT_USER);
+        client.session().requests().setLoggedIn(false);
+        client.subscriptions().unsubscribeAll(() -> command.reply("RESET"));
     }
 
     private static void ping(RedisClient client, Request request, RespWriter out) {
-        if (request.arguments() > 2) {
+        if (request.argumentCount() > 2) {
             out.error("ERR wrong number of arguments for 'ping' command");
-        } else if (client.subscriptions().isConfined()) {
+        } else if (client.subscriptions().isInSubscriberMode()) {
             out.array(2).blob("pong");
-            out.blob(request.arguments() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
-        } else if (request.arguments() == 2) {
+            out.blob(request.argumentCount() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
+        } else if (request.argumentCount() == 2) {
             out.blob(request.argument(1));
         } else {
             out.simple("PONG");
@@ -102,20 +102,21 @@ public final class LocalCommands {
         out.array(2).blob(Long.toString(micros / 1_000_000)).blob(Long.toString(micros % 1_000_000));
     }
 
-    private static String line(RedisClient client) {
+    private static String clientListLine(RedisClient client) {
         ClientSession session = client.session();
         return "id=" + session.id() + " addr=" + session.sink().remoteAddress() + " laddr="
-                + session.sink().localAddress() + " name=" + client.name() + " resp=" + client.version() + " in-flight="
+                + session.sink().localAddress() + " name=" + client.name() + " resp=" + client.respVersion()
+                + " in-flight="
                 + session.inFlight() + "\n";
     }
 
     private static void setName(RedisClient client, Command command) {
         String name = command.request().argument(2).toString(StandardCharsets.UTF_8);
-        if (!Login.isName(name)) {
-            command.pending().error(Login.INVALID_NAME);
+        if (!AuthCommands.isValidClientName(name)) {
+            command.pending().error(AuthCommands.INVALID_NAME_ERROR);
         } else {
             client.name(name);
-            command.answer("OK");
+            command.reply("OK");
         }
     }
 }

@@ -7,11 +7,14 @@ import dev.clockwise.router.command.transaction.Transaction;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.resp.RespWriter;
 
-/** What Redis keeps for a connection: user, name, transaction and subscriptions. Used in the event loop of its session. */
+/**
+ * The Redis state of a client connection: user, name, transaction and subscriptions. Confined to the session's event
+ * loop.
+ */
 public abstract class RedisClient extends ClientContext {
     private final Transaction transaction;
     private final Subscriptions subscriptions;
-    private String user = Users.DEFAULT_USER;
+    private String user = Authenticator.DEFAULT_USER;
     private String name = "";
 
     protected RedisClient(ClientSession session, boolean splitTransactions, boolean exactSubscribers) {
@@ -33,8 +36,8 @@ public abstract class RedisClient extends ClientContext {
         return user;
     }
 
-    final void user(String loggedIn) {
-        user = loggedIn;
+    final void user(String authenticatedUser) {
+        user = authenticatedUser;
     }
 
     /** Returns the name that the client gave itself; empty if none. */
@@ -42,14 +45,14 @@ public abstract class RedisClient extends ClientContext {
         return name;
     }
 
-    final void name(String chosen) {
-        name = chosen;
+    final void name(String newName) {
+        name = newName;
     }
 
     /** Changes the RESP version, also on the connection that watches keys for this client. */
     final void switchProtocol(int version) {
-        if (version != version()) {
-            transaction.speak(version);
+        if (version != respVersion()) {
+            transaction.switchProtocol(version);
             session().protocol(version == RespWriter.RESP3 ? RedisProtocol.RESP3 : RedisProtocol.RESP2);
         }
     }
@@ -67,7 +70,7 @@ public abstract class RedisClient extends ClientContext {
     /** Releases the state of a client that has disconnected. */
     protected final void close() {
         transaction.close();
-        subscriptions.leaveAll(() -> {});
+        subscriptions.unsubscribeAll(() -> {});
         name = "";
     }
 }

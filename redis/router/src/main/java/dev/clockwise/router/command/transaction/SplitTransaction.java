@@ -7,12 +7,12 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.command.aggregate.ReplyJoins;
+import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction whose keys are at several nodes, as one transaction for each node. It is planned by one table, and
- * joins the replies in the order of the commands. Used in one event loop.
+ * Splits a transaction that spans several nodes into one transaction per node, and merges the replies in command order.
+ * All parts are planned with the same routing table. Confined to one event loop.
  */
 final class SplitTransaction {
 
@@ -36,39 +36,41 @@ final class SplitTransaction {
     private record Part(int number, List<QueuedCommand> commands) {}
 
     /** The index of a reply among those of a part. */
-    private record Place(int part, int index) {}
+    private record ReplyPosition(int part, int index) {}
 
-    /** A command of the client. It has a plan if it is cut by its keys. */
-    private record Step(CommandSpec spec, @Nullable Plan plan, List<Place> places) {}
+    /** A client command. The plan is null unless the command is itself split by key. */
+    private record Step(CommandSpec spec, @Nullable RoutePlan plan, List<ReplyPosition> positions) {}
 
     private final Map<Node, Part> parts = new LinkedHashMap<>();
 
     private final ClientContext client;
     private final List<Step> steps = new ArrayList<>();
 
-    /** Plans the commands. Those without keys go to {@code first}. It may refuse or hold the transaction. */
-    SplitTransaction(ClientContext client, Planner planner, List<QueuedCommand> commands, Node first) {
+    /**
+     * Plans the commands; those without keys go to {@code defaultNode}. Throws if the transaction is rejected or held.
+     */
+    SplitTransaction(ClientContext client, RoutePlanner planner, List<QueuedCommand> commands, Node defaultNode) {
         this.client = client;
         for (QueuedCommand command : commands) {
             Request request = command.request();
             try {
-                Plan plan = planner.transactionPlan(command.spec(), request);
+                RoutePlan plan = planner.transactionPlan(command.spec(), request);
                 if (plan == null) {
-                    steps.add(new Step(command.spec(), null, List.of(add(first, command))));
+                    steps.add(new Step(command.spec(), null, List.of(add(defaultNode, command))));
                     continue;
                 }
-                List<Place> places = new ArrayList<>();
+                List<ReplyPosition> positions = new ArrayList<>();
                 Map<String, List<byte[]>> keysByNode = new HashMap<>();
                 for (int i = 0; i < command.keys().size(); i++) {
                     keysByNode
                             .computeIfAbsent(plan.nodeOfKey(i).id(), absent -> new ArrayList<>())
                             .add(command.keys().get(i));
                 }
-                for (Plan.Part part : plan.parts()) {
+                for (RoutePlan.Part part : plan.parts()) {
                     List<byte[]> keys = keysByNode.getOrDefault(part.node().id(), List.of());
-                    places.add(add(part.node(), QueuedCommand.of(part.frame(), command.spec(), keys)));
+                    positions.add(add(part.node(), QueuedCommand.of(part.frame(), command.spec(), keys)));
                 }
-                steps.add(new Step(command.spec(), plan.join() == Gather.NONE ? null : plan, places));
+                steps.add(new Step(command.spec(), plan.join() == ReplyAggregation.NONE ? null : plan, positions));
 
             } finally {
                 request.release();
@@ -76,47 +78,53 @@ final class SplitTransaction {
         }
     }
 
-    private Place add(Node node, QueuedCommand command) {
+    private ReplyPosition add(Node node, QueuedCommand command) {
         Part part = parts.computeIfAbsent(node, absent -> new Part(parts.size(), new ArrayList<>()));
         part.commands.add(command);
-        return new Place(part.number, part.commands.size() - 1);
+        return new ReplyPosition(part.number, part.commands.size() - 1);
     }
 
     Set<Node> nodes() {
         return parts.keySet();
     }
 
-    /** Returns what each node is sent. The replies of all parts complete the client's EXEC. */
+    /** Returns the transaction for each node. Their replies together complete the client's EXEC. */
     List<TransactionPart> toParts(Command exec, Function<Node, DedicatedConnection> connections) {
         JoinedReply joined = new JoinedReply(exec.pending(), this::join, parts.size());
         List<TransactionPart> result = new ArrayList<>();
         parts.forEach((node, part) ->
-                result.add(Exec.split(exec, connections.apply(node), reply -> joined.put(part.number, reply))
+                result.add(ExecCall.forSplitPart(exec, connections.apply(node), reply -> joined.put(part.number, reply))
                         .toPart(part.commands)));
         return result;
     }
 
-    /** The error of a node stands in the place of each of its commands, because the other nodes have done theirs. */
-    private ByteBuf join(ByteBuf[] given) {
-        if (Arrays.stream(given).allMatch(SplitTransaction::isAborted)) {
-            return given[0].retainedDuplicate();
+    /**
+     * Merges the replies. A failed node contributes one error per command, because the other nodes have executed their
+     * parts.
+     */
+    private ByteBuf join(ByteBuf[] partReplies) {
+        if (Arrays.stream(partReplies).allMatch(SplitTransaction::isAborted)) {
+            return partReplies[0].retainedDuplicate();
         }
-        ByteBuf[] replies = Arrays.stream(given).map(this::ofPart).toArray(ByteBuf[]::new);
+        ByteBuf[] replies = Arrays.stream(partReplies).map(this::rewriteAbort).toArray(ByteBuf[]::new);
         List<List<ByteBuf>> values = Arrays.stream(replies)
-                .map(reply -> RedisProtocol.isError(reply) ? List.<ByteBuf>of() : ReplyJoins.elements(reply))
+                .map(reply -> RedisProtocol.isError(reply) ? List.<ByteBuf>of() : ReplyMerger.elements(reply))
                 .toList();
         List<ByteBuf> joined = new ArrayList<>();
         try {
             for (Step step : steps) {
-                ByteBuf[] own = step.places().stream()
-                        .map(at -> RedisProtocol.isError(replies[at.part()])
-                                ? replies[at.part()]
-                                : values.get(at.part()).get(at.index()))
+                ByteBuf[] stepReplies = step.positions().stream()
+                        .map(position -> RedisProtocol.isError(replies[position.part()])
+                                ? replies[position.part()]
+                                : values.get(position.part()).get(position.index()))
                         .toArray(ByteBuf[]::new);
-                Plan plan = step.plan();
-                joined.add(plan == null ? own[0].retainedDuplicate() : ReplyJoins.join(step.spec(), plan, own, client));
+                RoutePlan plan = step.plan();
+                joined.add(
+                        plan == null
+                                ? stepReplies[0].retainedDuplicate()
+                                : ReplyMerger.join(step.spec(), plan, stepReplies, client));
             }
-            return ReplyJoins.array(joined, client);
+            return ReplyMerger.array(joined, client);
         } finally {
             joined.forEach(ByteBuf::release);
             Arrays.stream(replies).forEach(ByteBuf::release);
@@ -128,18 +136,19 @@ final class SplitTransaction {
                 && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT");
     }
 
-    /** Clients take EXECABORT to mean that nothing was done, and may send all commands again. */
-    private ByteBuf ofPart(ByteBuf reply) {
+    /**
+     * Replaces EXECABORT, which would tell the client that nothing was executed and that resending everything is safe.
+     */
+    private ByteBuf rewriteAbort(ByteBuf reply) {
         if (!isAborted(reply)) {
             return reply.retainedDuplicate();
         }
         String cause = reply.toString(StandardCharsets.UTF_8)
                 .substring(1)
-                .replace(Exec.DISCARDED, "")
+                .replace(ExecCall.DISCARDED, "")
                 .strip();
         return client.session()
-                .error(
-                        "ERR this command's node has discarded its part of a split transaction, but other nodes may have done theirs: "
-                                + cause);
+                .error("ERR this command's node discarded its part of a split transaction, but other"
+                        + " nodes may have executed theirs: " + cause);
     }
 }

@@ -8,14 +8,14 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.reply.Words;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import java.util.ArrayList;
@@ -30,22 +30,26 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's WATCH, MULTI and EXEC. The commands wait here, and leave together at EXEC, on a borrowed connection. So a
- * transaction goes to the node that has its keys then, and a slow client cannot keep a move waiting. Only WATCH stays at a
- * node. A watched transaction whose keys move counts as touched. Used in one event loop.
+ * A client's WATCH, MULTI and EXEC state. Confined to one event loop.
+ *
+ * <p>Commands are queued in the router and sent together at EXEC, on a pooled connection. The transaction therefore
+ * goes to the node that owns its keys at that time, and a slow client cannot delay resharding. Only WATCH keeps state
+ * on a node. A watched key that moves is treated as modified.
  */
 public final class Transaction {
-    /** The fewest versions in which movers take a key away and back: holding, plain, copying, holding, plain. */
-    private static final int THERE_AND_BACK = 5;
+    /**
+     * The minimum number of topology versions needed to move a key away and back: hold, cutover, copy, hold, cutover.
+     */
+    private static final int MIN_ROUND_TRIP_VERSIONS = 5;
 
-    /** About what remembering a key or a command costs beside its bytes. */
-    private static final int OVERHEAD = 48;
+    /** Approximate memory per stored key or command, excluding its bytes. */
+    private static final int ENTRY_OVERHEAD_BYTES = 48;
 
     private final ClientContext client;
 
     private List<QueuedCommand> queued = new ArrayList<>();
 
-    /** All keys that were watched or named. */
+    /** All watched keys and the keys of all queued commands. */
     private List<byte[]> keys = new ArrayList<>();
 
     private long bytes;
@@ -56,21 +60,21 @@ public final class Transaction {
     /** The connection that watches, or that is being opened for WATCH or EXEC. */
     private @Nullable DedicatedConnection pinned;
 
-    /** The latest version under which the watch was good. */
-    private long version;
+    /** The latest topology version under which the watch was valid. */
+    private long watchVersion;
 
     /** Between MULTI and EXEC. */
     private boolean open;
 
     private boolean watching;
 
-    /** A command was refused, so EXEC will be refused too. */
-    private boolean spoiled;
+    /** Set when a queued command was rejected, which makes EXEC fail. */
+    private boolean aborted;
 
-    /** A change of the topology has ended the watch, or has parted the keys. EXEC does nothing. */
-    private boolean moved;
+    /** Set when a topology change invalidated the watch or separated the keys. EXEC then executes nothing. */
+    private boolean keysMoved;
 
-    /** Whether it may have keys of several nodes while it watches none. */
+    /** Whether a transaction without WATCH may span several nodes. */
     private final boolean maySplit;
 
     /** The connections that are being opened for the EXEC of a split transaction. */
@@ -89,40 +93,43 @@ public final class Transaction {
         return watching;
     }
 
-    /** About how many bytes it holds. */
+    /** Returns the approximate memory in use. */
     public long bytes() {
         return bytes;
     }
 
-    /** A command was refused, so an open transaction cannot be executed. */
-    public void spoil() {
-        spoiled |= open;
+    /** Makes the next EXEC fail if a transaction is open. */
+    public void markAborted() {
+        aborted |= open;
     }
 
-    public void tableChanged(Planner planner) {
+    public void onTableChanged(RoutePlanner planner) {
         closeOpening();
         node = null;
-        DedicatedConnection to = pinned;
-        if (to == null) {
+        DedicatedConnection connection = pinned;
+        if (connection == null) {
             return;
         }
-        if (watching && !isTouched(planner, to)) {
-            version = planner.table().version();
-            to.rename();
+        if (watching && !isWatchInvalid(planner, connection)) {
+            watchVersion = planner.table().version();
+            connection.rename();
         } else {
-            moved |= watching;
+            keysMoved |= watching;
             unpin();
         }
     }
 
-    /** Versions that this router has skipped may have moved a key away and back. A mover ends connections that are late. */
-    private boolean isTouched(Planner planner, DedicatedConnection to) {
-        return planner.table().version() - version >= THERE_AND_BACK
-                || (planner.table().version() > version && to.isClosed())
-                || !keys.stream().allMatch(key -> planner.serves(to.node(), key, KeyPolicy.Use.STAY));
+    /**
+     * Returns whether a topology change has invalidated the watch: a key has moved, the mover has closed the
+     * connection, or the router skipped enough versions for a key to have moved away and back.
+     */
+    private boolean isWatchInvalid(RoutePlanner planner, DedicatedConnection connection) {
+        return planner.table().version() - watchVersion >= MIN_ROUND_TRIP_VERSIONS
+                || (planner.table().version() > watchVersion && connection.isClosed())
+                || !keys.stream().allMatch(key -> planner.serves(connection.node(), key, KeyPolicy.Use.PINNED));
     }
 
-    /** Serves a request that belongs to the transaction. The request stays the caller's. */
+    /** Handles a transaction command or queues a command. The caller keeps its reference to the request. */
     public void serve(Command command, Backend backend) {
         CommandSpec spec = command.spec();
         if (open) {
@@ -137,7 +144,7 @@ public final class Transaction {
             switch (spec.name()) {
                 case "multi" -> {
                     open = true;
-                    command.answer("OK");
+                    command.reply("OK");
                 }
                 case "watch" -> watch(command, backend);
                 case "unwatch" -> cancel(command);
@@ -147,118 +154,122 @@ public final class Transaction {
     }
 
     private void watch(Command command, Backend backend) {
-        Planner planner = backend.planner();
-        Node at = nodeWith(planner, command);
-        if (at == null) {
-            command.answer("OK");
+        RoutePlanner planner = backend.planner();
+        Node target = nodeIncluding(planner, command);
+        if (target == null) {
+            command.reply("OK");
             return;
         }
-        DedicatedConnection to = connected(at);
-        remember(planner, at, command);
+        DedicatedConnection connection = acquireConnection(target);
+        recordKeys(planner, target, command);
         watching = true;
-        version = planner.table().version();
+        watchVersion = planner.table().version();
         client.session().awaitReplies();
-        to.watch(
+        connection.watch(
                 command,
-                reply -> skipWatch(command, backend, backend.redirects().parse(reply), to.node()),
-                failure -> skipWatch(command, backend, backend.redirects().after(failure, true), to.node()));
+                reply -> skipWatch(command, backend, backend.redirects().parse(reply), connection.node()),
+                failure ->
+                        skipWatch(command, backend, backend.redirects().fromFailure(failure, true), connection.node()));
     }
 
-    /** A redirected WATCH counts as touched. Returns false if the client must get the error. */
+    /**
+     * Treats a redirected WATCH as if the key were modified. Returns false if the client must receive the error
+     * instead.
+     */
     private boolean skipWatch(Command command, Backend backend, @Nullable Redirect redirect, Node from) {
         if (redirect == null) {
             return false;
         }
-        moved = true;
+        keysMoved = true;
         node = null;
         unpin();
-        return backend.redirects().scheduleClientRetry(client, redirect, from, () -> command.answer("OK"));
+        return backend.redirects().scheduleClientRetry(client, redirect, from, () -> command.reply("OK"));
     }
 
-    /** A command between MULTI and EXEC. */
+    /** Queues a command between MULTI and EXEC. */
     private void queue(Command command, Backend backend) {
-        Planner planner = backend.planner();
+        RoutePlanner planner = backend.planner();
         requireAllowed(command.spec(), command.request());
-        Node at = null;
-        if (splits(planner)) {
+        Node target = null;
+        if (isSplittable(planner)) {
             requirePlan(planner, command);
         } else {
-            at = nodeWith(planner, command);
+            target = nodeIncluding(planner, command);
         }
         backend.checkLimits(command);
-        int known = keys.size();
-        remember(planner, at, command);
-        bytes += command.request().frame().readableBytes() + OVERHEAD;
+        int firstKeyIndex = keys.size();
+        recordKeys(planner, target, command);
+        bytes += command.request().frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
         if (client.session().reserveOrEvict(0)) {
             queued.add(QueuedCommand.of(
-                    command.request().frame().retain(), command.spec(), keys.subList(known, keys.size())));
-            command.answer("QUEUED");
+                    command.request().frame().retain(), command.spec(), keys.subList(firstKeyIndex, keys.size())));
+            command.reply("QUEUED");
         }
     }
 
-    private boolean splits(Planner planner) {
+    private boolean isSplittable(RoutePlanner planner) {
         return maySplit && !watching && planner.maySplitTransactions();
     }
 
-    private void requirePlan(Planner planner, Command command) {
-        Plan plan = planner.transactionPlan(command.spec(), command.request());
+    private void requirePlan(RoutePlanner planner, Command command) {
+        RoutePlan plan = planner.transactionPlan(command.spec(), command.request());
         if (plan != null) {
             plan.parts().forEach(part -> part.frame().release());
         }
     }
 
-    /** A command must need only one node, and must not change the connection: other clients use it later. */
+    /** Rejects commands that need several nodes, or that would change the state of the pooled connection. */
     private static void requireAllowed(CommandSpec spec, Request request) {
         if (spec.name().equals("select")) {
-            Planner.requireDatabaseZero(request);
+            RoutePlanner.requireDatabaseZero(request);
         }
-        boolean allowed = switch (spec.treatment()) {
+        boolean allowed = switch (spec.routingMode()) {
             case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
             default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
         };
         if (!allowed) {
             throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: "
-                    + spec.treatment().words() + ", and a transaction has one node");
+                    + spec.routingMode().description() + ", and a transaction has one node");
         }
     }
 
-    /** The node of the keys so far; null if there are none, or if EXEC will do nothing. */
-    private @Nullable Node node(Planner planner) {
-        if (node == null && !moved && !keys.isEmpty()) {
+    /** Returns the node of the keys so far, or null if there are none or they have moved. */
+    private @Nullable Node node(RoutePlanner planner) {
+        if (node == null && !keysMoved && !keys.isEmpty()) {
             node = planner.transactionNode(keys);
-            moved = node == null;
+            keysMoved = node == null;
         }
         return node;
     }
 
-    /** The same with the keys of one more command. */
-    private @Nullable Node nodeWith(Planner planner, Command command) {
-        if (!keys.isEmpty() && !planner.isAnywhere(command.spec())) {
+    /** Returns the node of the keys so far together with the keys of another command. */
+    private @Nullable Node nodeIncluding(RoutePlanner planner, Command command) {
+        if (!keys.isEmpty() && !planner.runsOnAnyNode(command.spec())) {
             planner.requireCompatible(keys.get(0), command.spec(), command.request());
         }
         Node before = node(planner);
-        return moved ? null : planner.transactionNode(command.spec(), command.request(), before);
+        return keysMoved ? null : planner.transactionNode(command.spec(), command.request(), before);
     }
 
-    private void remember(Planner planner, @Nullable Node at, Command command) {
-        node = at;
-        if (planner.isAnywhere(command.spec())) {
+    private void recordKeys(RoutePlanner planner, @Nullable Node target, Command command) {
+        node = target;
+        if (planner.runsOnAnyNode(command.spec())) {
             return;
         }
         for (byte[] key : planner.keysOf(command.spec(), command.request())) {
             keys.add(key);
-            bytes += key.length + OVERHEAD;
+            bytes += key.length + ENTRY_OVERHEAD_BYTES;
         }
     }
 
     /** Returns a connection that is ready or has failed. While it connects, the request is held, because its keys may move. */
-    private DedicatedConnection connected(Node at) {
+    private DedicatedConnection acquireConnection(Node target) {
         if (pinned == null) {
-            pinned = DedicatedConnection.borrow(client.session(), at);
+            pinned = DedicatedConnection.borrow(client.session(), target);
         }
-        DedicatedConnection to = pinned;
-        holdWhileConnecting(List.of(to));
-        return to;
+        DedicatedConnection connection = pinned;
+        holdWhileConnecting(List.of(connection));
+        return connection;
     }
 
     private void holdWhileConnecting(Collection<DedicatedConnection> connections) {
@@ -267,41 +278,41 @@ public final class Transaction {
                 .map(DedicatedConnection::connectNow)
                 .toList();
         if (!connecting.isEmpty()) {
-            CompletableFuture<?> unused = Stages.all(connecting)
-                    .thenRunAsync(client::resume, client.session().loop().loop());
+            CompletableFuture<?> unused = Futures.allOf(connecting)
+                    .thenRunAsync(client::resume, client.session().loop().eventLoop());
             throw new HeldException();
         }
     }
 
     private void exec(Command command, Backend backend) {
-        Planner planner = backend.planner();
+        RoutePlanner planner = backend.planner();
         try {
-            if (splits(planner) && !spoiled && !keys.isEmpty()) {
+            if (isSplittable(planner) && !aborted && !keys.isEmpty()) {
                 node = planner.transactionNode(keys);
                 if (node == null) {
                     sendSplit(command, backend);
                     return;
                 }
             }
-            Node at = spoiled ? null : node(planner);
-            if (spoiled) {
-                command.pending().error(Exec.DISCARDED);
-            } else if (moved && watching) {
-                command.answer(RespWriter::nothingOfArray);
-            } else if (moved) {
+            Node target = aborted ? null : node(planner);
+            if (aborted) {
+                command.pending().error(ExecCall.DISCARDED);
+            } else if (keysMoved && watching) {
+                command.reply(RespWriter::nullArray);
+            } else if (keysMoved) {
                 command.pending()
-                        .error("EXECABORT Transaction discarded because its keys are no longer at one node:"
-                                + " nothing was done; give them the same hash tag");
-            } else if (at != null) {
-                send(connected(backend.redirects().target(command, at)), command, backend);
+                        .error("EXECABORT Transaction discarded because its keys are no longer on one node:"
+                                + " nothing was executed; give them the same hash tag");
+            } else if (target != null) {
+                send(acquireConnection(backend.redirects().target(command, target)), command, backend);
             } else if (queued.isEmpty()) {
-                command.answer(out -> out.array(0));
+                command.reply(out -> out.array(0));
             } else {
-                planner.awaitSwitch();
-                send(connected(planner.anyNode()), command, backend);
+                planner.holdDuringCutover();
+                send(acquireConnection(planner.anyNode()), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().error(Exec.DISCARDED + " " + refused.error());
+            command.pending().error(ExecCall.DISCARDED + " " + refused.error());
         }
         reset();
     }
@@ -310,18 +321,18 @@ public final class Transaction {
     private void sendSplit(Command exec, Backend backend) {
         Node first = Objects.requireNonNull(backend.planner().transactionNode(keys.subList(0, 1)));
         SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
-        for (Node at : split.nodes()) {
-            DedicatedConnection to =
-                    opening.computeIfAbsent(at, absent -> DedicatedConnection.borrow(client.session(), at));
-            if (to.isClosed()) {
-                // The transaction fails there as it does at a single node.
-                opening.remove(at);
-                send(to, exec, backend);
+        for (Node target : split.nodes()) {
+            DedicatedConnection connection =
+                    opening.computeIfAbsent(target, absent -> DedicatedConnection.borrow(client.session(), target));
+            if (connection.isClosed()) {
+                // Sending on the closed connection produces the same error as for a single-node transaction.
+                opening.remove(target);
+                send(connection, exec, backend);
                 return;
             }
         }
         holdWhileConnecting(opening.values());
-        submit(exec, backend, split.toParts(exec, at -> Objects.requireNonNull(opening.remove(at))));
+        submit(exec, backend, split.toParts(exec, target -> Objects.requireNonNull(opening.remove(target))));
     }
 
     private void closeOpening() {
@@ -330,51 +341,57 @@ public final class Transaction {
     }
 
     /** Sends the whole transaction to one node. */
-    private void send(DedicatedConnection to, Command exec, Backend backend) {
-        Exec call = Exec.whole(
-                exec, to, backend.redirects(), watching || !backend.redirects().mayRetry() ? null : restoring(exec));
+    private void send(DedicatedConnection connection, Command exec, Backend backend) {
+        ExecCall call = ExecCall.forSingleNode(
+                exec,
+                connection,
+                backend.redirects(),
+                watching || !backend.redirects().mayRetry() ? null : retryAction(exec));
         pinned = null;
         submit(exec, backend, List.of(call.toPart(queued)));
     }
 
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
         reset();
-        client.session().memory().count(); // from here on the connections hold the commands
+        client.session().memory().update(); // from now on, the commands are charged to the node connections
         client.session().awaitReplies();
         backend.sendTransaction(exec, parts);
     }
 
-    /** What opens this transaction again as it is now, and lets its EXEC be planned again. */
-    private Runnable restoring(Command exec) {
+    /** Returns an action that restores the current transaction state and retries its EXEC. */
+    private Runnable retryAction(Command exec) {
         List<QueuedCommand> commands = queued;
-        List<byte[]> named = keys;
+        List<byte[]> savedKeys = keys;
         long size = bytes;
         return () -> {
             if (!exec.pending().isDropped()) {
                 open = true;
                 queued = commands;
-                keys = named;
+                keys = savedKeys;
                 bytes = size;
-                exec.retryWith(Words.word("EXEC"));
+                exec.retryWith(RespConversions.toArgument("EXEC"));
             }
         };
     }
 
-    /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
+    /**
+     * Handles DISCARD and UNWATCH. Replies after the connection is back in the pool, so that the client's next WATCH
+     * can reuse it.
+     */
     private void cancel(Command command) {
         client.session().awaitReplies();
-        unpin(() -> command.answer("OK"));
+        unpin(() -> command.reply("OK"));
         reset();
     }
 
-    /** Nothing is open or watched any more, and what is still queued is not done. */
+    /** Discards the queued commands and any watch. */
     public void reset() {
         unpin();
         closeOpening();
         open = false;
         watching = false;
-        spoiled = false;
-        moved = false;
+        aborted = false;
+        keysMoved = false;
         node = null;
         queued = new ArrayList<>();
         keys = new ArrayList<>();
@@ -385,28 +402,28 @@ public final class Transaction {
         unpin(() -> {});
     }
 
-    /** Ends the watch at the node, and gives the connection back. */
-    private void unpin(Runnable then) {
-        DedicatedConnection to = pinned;
+    /** Cancels the watch on the node and releases the connection. */
+    private void unpin(Runnable callback) {
+        DedicatedConnection connection = pinned;
         pinned = null;
-        if (to != null && watching) {
-            to.unwatch(then);
+        if (connection != null && watching) {
+            connection.unwatch(callback);
             return;
         }
-        if (to != null) {
-            to.close();
+        if (connection != null) {
+            connection.close();
         }
-        then.run();
+        callback.run();
     }
 
-    /** The client speaks another version of RESP from now on. The node that watches for it must do so too. */
-    public void speak(int protocol) {
+    /** Applies the client's new RESP version to the connection that holds its watch. */
+    public void switchProtocol(int protocol) {
         if (pinned != null) {
             pinned.switchProtocol(protocol);
         }
     }
 
-    /** The client is gone. */
+    /** Releases all resources after the client has disconnected. */
     public void close() {
         closeOpening();
         queued = new ArrayList<>();

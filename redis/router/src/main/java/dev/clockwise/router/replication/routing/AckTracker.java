@@ -11,18 +11,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How many replicas have the writes of one client since its last WAIT. Used in the client's event loop. */
+/**
+ * Implements WAIT by tracking how many replicas have a client's writes since its last WAIT. Confined to the client's
+ * event loop.
+ */
 final class AckTracker implements ClientContext.Attachment {
 
-    /** Bounds the timer of WAIT. Copies end much sooner. */
+    /** Bounds the WAIT timer. Replication finishes or times out much sooner. */
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private static final int NO_WRITE = Integer.MAX_VALUE;
 
-    private int open;
+    private int pendingWrites;
 
-    /** The fewest replicas of a write, and the version of the first. */
-    private int fewest = NO_WRITE;
+    /** The smallest replica count among the tracked writes. */
+    private int minReplicas = NO_WRITE;
 
     private long version;
 
@@ -30,73 +33,82 @@ final class AckTracker implements ClientContext.Attachment {
     private boolean lost;
 
     private boolean reported;
-    private @Nullable Runnable waiting;
+    private @Nullable Runnable pendingWait;
 
     static AckTracker of(ClientContext client) {
         return client.attachment(AckTracker.class, unused -> new AckTracker());
     }
 
-    void opened(long under) {
+    void onWriteStarted(long writeVersion) {
         if (reported) {
             reported = false;
-            fewest = NO_WRITE;
+            minReplicas = NO_WRITE;
             lost = false;
         }
-        version = open++ == 0 && fewest == NO_WRITE ? under : version;
+        version = pendingWrites++ == 0 && minReplicas == NO_WRITE ? writeVersion : version;
     }
 
-    /** A write's copies have ended. {@code replicas} is negative if they have failed. */
-    void closed(int replicas, boolean failedUnseen) {
-        fewest = replicas < 0 ? fewest : Math.min(fewest, replicas);
-        lost |= failedUnseen;
-        Runnable then = waiting;
-        if (--open == 0 && then != null) {
-            waiting = null;
-            then.run();
+    /** Records a finished write. {@code replicas} is negative if replication failed. */
+    void onWriteFinished(int replicas, boolean failedAfterAck) {
+        minReplicas = replicas < 0 ? minReplicas : Math.min(minReplicas, replicas);
+        lost |= failedAfterAck;
+        Runnable callback = pendingWait;
+        if (--pendingWrites == 0 && callback != null) {
+            pendingWait = null;
+            callback.run();
         }
     }
 
-    /** The answer, once no write is open. Each in-sync node has each confirmed write. */
-    private int report(@Nullable Membership now) {
+    /** Returns the result of WAIT once no write is pending. Every in-sync node has every confirmed write. */
+    private int acknowledgedReplicas(@Nullable Membership membership) {
         reported = true;
-        if (lost || now == null) {
+        if (lost || membership == null) {
             return 0;
         }
-        return fewest != NO_WRITE && now.version() == version ? fewest : now.minCopiesInSync() - 1;
+        return minReplicas != NO_WRITE && membership.version() == version
+                ? minReplicas
+                : membership.minCopiesInSync() - 1;
     }
 
-    /** WAIT: the number of in-sync replicas that have all of the client's writes. It does not wait for replicas that are out of sync. */
+    /**
+     * Replies with the number of in-sync replicas that have all of the client's writes. Does not wait for out-of-sync
+     * replicas.
+     */
     void serveWait(Command command) {
-        long timeout = number(command.request(), 2);
-        long wanted = number(command.request(), 1);
+        long timeout = parseInteger(command.request(), 2);
+        long wanted = parseInteger(command.request(), 1);
         if (timeout < 0) {
             throw new RefusedException("ERR timeout is negative");
         }
         FleetLoop loop = command.session().loop();
-        if (open == 0 || wanted <= 0) {
-            answer(command, open > 0 ? 0 : report(loop.table().membership()));
+        if (pendingWrites == 0 || wanted <= 0) {
+            reply(
+                    command,
+                    pendingWrites > 0 ? 0 : acknowledgedReplicas(loop.table().membership()));
             return;
         }
         command.session().awaitReplies();
-        Future<?> timer = loop.loop()
+        Future<?> timer = loop.eventLoop()
                 .schedule(
                         () -> {
-                            waiting = null;
-                            answer(command, 0);
+                            pendingWait = null;
+                            reply(command, 0);
                         },
                         timeout == 0 ? MAX_WAIT_MILLIS : Math.min(timeout, MAX_WAIT_MILLIS),
                         TimeUnit.MILLISECONDS);
-        waiting = () -> {
+        pendingWait = () -> {
             timer.cancel(false);
-            loop.loop().execute(() -> answer(command, report(loop.table().membership())));
+            loop.eventLoop()
+                    .execute(() ->
+                            reply(command, acknowledgedReplicas(loop.table().membership())));
         };
     }
 
-    private static void answer(Command command, int replicas) {
-        command.answer(out -> out.integer(replicas));
+    private static void reply(Command command, int replicas) {
+        command.reply(out -> out.integer(replicas));
     }
 
-    private static long number(Request request, int argument) {
+    private static long parseInteger(Request request, int argument) {
         try {
             return Long.parseLong(request.argument(argument).toString(StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {

@@ -2,8 +2,8 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.node.Attempt;
 import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.CallAttempt;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.Replicator;
@@ -44,20 +44,20 @@ final class DeferredCopies {
             List<byte[]> keys,
             Predicate<ByteBuf> hasRun,
             BiFunction<ByteBuf, Consumer<byte[]>, ByteBuf> unwrap) {
-        Replicator.Run run = replicator.enter(connection, membership);
-        Consumer<byte[]> addKey = key -> copies.add(new PendingCopies.DeferredKey(run, key));
+        Replicator.WriteContext context = replicator.enterVersion(connection, membership);
+        Consumer<byte[]> addKey = key -> copies.add(new PendingCopies.DeferredKey(context, key));
         keys.forEach(addKey);
         pendingCalls++;
-        return new Attempt(call) {
+        return new CallAttempt(call) {
             @Override
-            protected void answered(ByteBuf arrived) {
+            protected void onReply(ByteBuf arrived) {
                 ByteBuf reply = unwrap.apply(arrived, addKey);
                 onCallEnded(hasRun.test(reply));
                 finish(reply);
             }
 
             @Override
-            protected void failed(Failure failure) {
+            protected void onFailure(Failure failure) {
                 onCallEnded(failure.kind() == Failure.Kind.UNKNOWN);
                 finish(failure);
             }

@@ -10,36 +10,39 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /** Withholds the reply to one command until its keys are copied to their replicas. Used in one event loop. */
-final class PendingCopies implements Replicator.Waiter {
+final class PendingCopies implements Replicator.Callback {
     private static final int KEYS_PER_PAGE = 1024;
 
     /** A key that is copied after the primary has replied. */
     record DeferredKey(
-            Replicator.Run run,
+            Replicator.WriteContext context,
             @SuppressWarnings("ArrayRecordComponent") byte[] key) {}
 
     private final Replicator replicator;
     private final AckTracker acks;
     private final @Nullable ReplyGate gate;
     private final boolean read;
-    private int open;
+    private int outstanding;
     private int replicas = Integer.MAX_VALUE;
     private @Nullable String error;
     private Iterator<DeferredKey> remaining = Collections.emptyIterator();
 
-    /** {@code expected} is the number of results that the caller arranges itself, without {@link #copyInPages}. */
+    /**
+     * Creates the tracker. {@code expected} is the number of callbacks that the caller will trigger, excluding
+     * {@link #copyInPages}.
+     */
     PendingCopies(Replicator replicator, Command command, long version, int expected, boolean read) {
         this.replicator = replicator;
         this.acks = AckTracker.of(command.client());
         this.read = read;
-        this.open = expected;
+        this.outstanding = expected;
         ReplicationOptions options = command.session().loop().options().replication();
         // Backpressure: a router that falls behind makes its clients wait, whatever the acknowledgement mode is.
         boolean waits =
-                read || options.acknowledge() == ReplicationOptions.Acknowledge.ALL || !replicator.hasSpareRoom();
-        this.gate = waits ? command.pending().gate() : null;
+                read || options.acknowledge() == ReplicationOptions.Acknowledge.ALL || !replicator.hasSpareCapacity();
+        this.gate = waits ? command.pending().addGate() : null;
         if (!read) {
-            acks.opened(version);
+            acks.onWriteStarted(version);
         }
     }
 
@@ -48,22 +51,22 @@ final class PendingCopies implements Replicator.Waiter {
         remaining = keys;
         for (int i = 0; i < KEYS_PER_PAGE && keys.hasNext(); i++) {
             DeferredKey next = keys.next();
-            open++;
-            replicator.copyAfter(next.run(), next.key(), this);
+            outstanding++;
+            replicator.copyAfterReply(next.context(), next.key(), this);
         }
     }
 
     @Override
-    public void copied(int inSync) {
+    public void onCopied(int inSync) {
         replicas = Math.min(replicas, inSync);
-        if (--open == 0) {
+        if (--outstanding == 0) {
             copyInPages(remaining);
         }
-        if (open > 0) {
+        if (outstanding > 0) {
             return;
         }
         if (!read) {
-            acks.closed(error == null ? replicas : -1, error != null && gate == null);
+            acks.onWriteFinished(error == null ? replicas : -1, error != null && gate == null);
         }
         if (gate != null) {
             gate.open(error);
@@ -71,12 +74,12 @@ final class PendingCopies implements Replicator.Waiter {
     }
 
     @Override
-    public void failed(String why) {
+    public void onFailed(String reason) {
         error = read
-                ? "TRYAGAIN the replicas did not confirm this read (" + why + "): read again"
+                ? "TRYAGAIN the replicas did not confirm this read (" + reason + "): read again"
                 : Failure.Kind.UNKNOWN.code()
-                        + " the command may have been done, but the replicas did not confirm it (" + why
+                        + " the command may have been executed, but the replicas did not confirm it (" + reason
                         + "): read the key before you send it again";
-        copied(0);
+        onCopied(0);
     }
 }

@@ -9,18 +9,18 @@ import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.Route;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
 import java.util.Objects;
 
 /** The routing rules of a replicated ring, beyond those of the {@link ReplicaPolicy} for single keys. Not thread-safe. */
-public final class ReplicaPlanner extends Planner {
+public final class ReplicaPlanner extends RoutePlanner {
     private final Membership membership;
     private final boolean quorumReads;
 
@@ -39,13 +39,13 @@ public final class ReplicaPlanner extends Planner {
     public boolean needsConfirmation(CommandSpec spec) {
         return switch (spec.kind()) {
             case KEYLESS -> false;
-            case READ -> quorumReads && spec.treatment() != Treatment.ELEMENT_SCAN;
+            case READ -> quorumReads && spec.routingMode() != RoutingMode.ELEMENT_SCAN;
             case OVERWRITE, MODIFY, DELETE -> true;
         };
     }
 
     /** Plans a read that a node has left unanswered. Its keys go to another in-sync copy if one exists. */
-    Plan planAvoiding(CommandSpec spec, Request request, Node failed) {
+    RoutePlan planAvoiding(CommandSpec spec, Request request, Node failed) {
         List<byte[]> keys = keysOf(spec, request);
         List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
         for (int i = 0; i < routes.size(); i++) {
@@ -69,7 +69,7 @@ public final class ReplicaPlanner extends Planner {
         List<Node> nodes = super.everyNode();
         if (nodes.isEmpty() || membership.isBehind()) {
             throw new RefusedException(
-                    "TRYAGAIN this router knows no node that is in sync: nothing was done; see its log");
+                    "TRYAGAIN this router has no in-sync node: the command was not executed; see the router's log");
         }
         return nodes;
     }
@@ -77,8 +77,9 @@ public final class ReplicaPlanner extends Planner {
     @Override
     public List<Node> nodesWithAllKeys() {
         if (membership.mayLackCopies()) {
-            throw new RefusedException("TRYAGAIN some keys may have no in-sync copy, and this command needs all keys:"
-                    + " nothing was done; see clockwise topology show");
+            throw new RefusedException(
+                    "TRYAGAIN some keys may have no in-sync copy, and this command needs all keys: it was not"
+                            + " executed; see clockwise topology show");
         }
         return everyNode();
     }

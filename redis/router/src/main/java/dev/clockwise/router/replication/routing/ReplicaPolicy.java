@@ -19,32 +19,34 @@ public final class ReplicaPolicy implements KeyPolicy {
     private static final Route HELD = new Route.Held(null);
 
     private final ReplicationOptions options;
-    private final KeyPolicy others;
+    private final KeyPolicy delegate;
 
-    /** {@code others} answers under a topology that is not replicated. */
-    public ReplicaPolicy(ReplicationOptions options, KeyPolicy others) {
+    /** Creates the policy. {@code delegate} handles topologies that are not replicated. */
+    public ReplicaPolicy(ReplicationOptions options, KeyPolicy delegate) {
         this.options = options;
-        this.others = others;
+        this.delegate = delegate;
     }
 
     @Override
     public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
         Membership membership = table.membership();
         if (membership == null) {
-            return others.ownerServes(table, owner, key, length);
+            return delegate.ownerServes(table, owner, key, length);
         }
-        if (membership.isCalm()) {
+        if (membership.isHealthy()) {
             return true;
         }
-        ReplicaSet set = ReplicaSet.threadLocal().load(membership, key, length);
-        return set.inSync() == set.copies() && set.unreachable(membership) == null && !membership.isBehind();
+        ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key, length);
+        return replicaSet.inSync() == replicaSet.copies()
+                && replicaSet.firstUnreachable(membership) == null
+                && !membership.isBehind();
     }
 
     @Override
     public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
         Membership membership = table.membership();
         if (membership == null) {
-            return others.route(table, owner, key, use);
+            return delegate.route(table, owner, key, use);
         }
         if (membership.isBehind()) {
             return heldOrRefused(
@@ -52,34 +54,36 @@ public final class ReplicaPolicy implements KeyPolicy {
                     HealthCause.STALE_TOPOLOGY,
                     Node.NONE,
                     "TRYAGAIN the nodes have seen a topology newer than version " + membership.version()
-                            + ", and this router cannot read it: nothing was done; check its connection to the store");
+                            + ", and this router cannot read it: the command was not executed; check the router's"
+                            + " connection to the store");
         }
-        ReplicaSet set = ReplicaSet.threadLocal().load(membership, key);
-        Holder primary = set.primary();
+        ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key);
+        Holder primary = replicaSet.primary();
         if (primary == null) {
-            return new Route.Refused(HealthCause.NO_IN_SYNC_COPY, Node.NONE, noCopy(membership, set));
+            return new Route.Refused(HealthCause.NO_IN_SYNC_COPY, Node.NONE, noInSyncCopyError(membership, replicaSet));
         }
         if (use != Use.READ) {
-            return write(membership, set, primary);
+            return routeWrite(membership, replicaSet, primary);
         }
-        Holder reader = set.reader(membership, Node.NONE);
+        Holder reader = replicaSet.reader(membership, Node.NONE);
         return reader != null
                 ? new Route.To(reader.node(), null)
                 : heldOrRefused(
                         membership,
                         HealthCause.NO_IN_SYNC_COPY,
                         Node.NONE,
-                        down(membership, primary)
+                        nodeDownError(membership, primary)
                                 + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back; if all have restarted, run clockwise recover");
     }
 
-    private String noCopy(Membership membership, ReplicaSet set) {
-        Holder last = set.completeCopy();
+    private String noInSyncCopyError(Membership membership, ReplicaSet replicaSet) {
+        Holder last = replicaSet.completeCopy();
         boolean becomesMiss = options.lostKeys() == ReplicationOptions.LostKeys.MISS;
         if (membership.isInLegacyRecovery()) {
-            return "TRYAGAIN no copy of this key is in sync: nothing was done; wait until clockwise recover has ended";
-        } else if ((last != null && last.takesWrites()) || (becomesMiss && set.bestCopy() != null)) {
-            return "TRYAGAIN the nodes of this key are being refilled: nothing was done";
+            return "TRYAGAIN no copy of this key is in sync: the command was not executed; wait until clockwise"
+                    + " recover has finished";
+        } else if ((last != null && last.receivesWrites()) || (becomesMiss && replicaSet.bestCopy() != null)) {
+            return "TRYAGAIN the nodes of this key are being resynced: the command was not executed";
         } else if (becomesMiss) {
             return "NODEDOWN no node of this key is in sync or joining: nothing was sent; start one of them, or see the router's log";
         }
@@ -89,35 +93,36 @@ public final class ReplicaPolicy implements KeyPolicy {
                         + " bring it back; if its data is lost, run clockwise recover";
     }
 
-    private Route write(Membership membership, ReplicaSet set, Holder primary) {
-        Holder unreachable = set.unreachable(membership);
+    private Route routeWrite(Membership membership, ReplicaSet replicaSet, Holder primary) {
+        Holder unreachable = replicaSet.firstUnreachable(membership);
         if (unreachable != null) {
             return heldOrRefused(
                     membership,
                     HealthCause.NODE_DOWN,
                     unreachable.node(),
-                    down(membership, unreachable)
+                    nodeDownError(membership, unreachable)
                             + ", and it holds this key and has not been failed over: nothing was sent; see the router's log");
         }
-        if (set.awaitsPromotion() && membership.isPatient()) {
+        if (replicaSet.awaitsPromotion() && membership.isAwaitingFailover()) {
             return HELD;
         }
-        int quorum = options.quorum(set.copies());
-        return set.inSync() >= quorum
+        int quorum = options.quorum(replicaSet.copies());
+        return replicaSet.inSync() >= quorum
                 ? new Route.To(primary.node(), null)
                 : new Route.Refused(
                         HealthCause.WRITE_QUORUM,
                         Node.NONE,
-                        "NOREPLICAS " + set.inSync() + " of this key's " + set.copies() + " copies are in sync, and "
-                                + quorum + " must be: nothing was sent; bring the nodes back, or lower minInSync");
+                        "NOREPLICAS " + replicaSet.inSync() + " of this key's " + replicaSet.copies()
+                                + " copies are in sync, and a write needs " + quorum
+                                + ": nothing was sent; bring the nodes back, or lower minInSync");
     }
 
-    private static String down(Membership membership, Holder holder) {
-        return "NODEDOWN " + holder + " is down (" + membership.cause(holder) + ")";
+    private static String nodeDownError(Membership membership, Holder holder) {
+        return "NODEDOWN " + holder + " is down (" + membership.unreachableReason(holder) + ")";
     }
 
     private static Route heldOrRefused(Membership membership, HealthCause cause, Node node, String error) {
         Route.Refused refused = new Route.Refused(cause, node, error);
-        return membership.isPatient() ? new Route.Held(refused) : refused;
+        return membership.isAwaitingFailover() ? new Route.Held(refused) : refused;
     }
 }

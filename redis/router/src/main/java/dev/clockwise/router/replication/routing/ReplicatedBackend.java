@@ -5,7 +5,7 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -16,11 +16,11 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.replication.Replicator;
-import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
@@ -32,12 +32,12 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * The backend for standalone servers between which the router replicates. Every method that can send a write also arranges the
- * copies of its keys. A failed read is retried at another copy. Not thread-safe.
+ * The backend for standalone servers with replication by the router. Every method that can send a write also replicates
+ * its keys. A failed read is retried on another replica. Not thread-safe.
  */
 public final class ReplicatedBackend extends StandaloneBackend {
 
-    /** Reads of one key whose cost the client chooses, by a negative count. */
+    /** Single-key reads whose cost is unbounded, because a negative count repeats elements. */
     private static final Set<String> UNBOUNDED_READS = Set.of("srandmember", "hrandfield", "zrandmember");
 
     private final ReplicaPlanner planner;
@@ -48,7 +48,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     public ReplicatedBackend(
             FleetLoop loop,
             ReplicaPlanner planner,
-            Scripts scripts,
+            ScriptRegistry scripts,
             Replicator replicator,
             ReplicatedScripts wrappedScripts) {
         super(loop, planner, scripts);
@@ -71,7 +71,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     @Override
     public boolean tryExecute(Command command) {
         wrappedScripts.prepare(command, membership);
-        if (command.spec().name().equals("wait") && command.treatment() != Treatment.TRANSACTION) {
+        if (command.spec().name().equals("wait") && command.treatment() != RoutingMode.TRANSACTION) {
             AckTracker.of(command.client()).serveWait(command);
             command.request().release();
             return true;
@@ -89,7 +89,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (!planner.needsConfirmation(command.spec())) {
             return List.of();
         }
-        replicator.requireRoom();
+        replicator.checkBacklog();
         List<byte[]> keys = planner.keysOf(command.spec(), command.request());
         WriteLimits.check(command, keys, replicator, membership);
         return keys;
@@ -97,30 +97,30 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     protected void sendToOwner(Command command, Node owner) {
-        copyBehind(command, checkedKeys(command), key -> owner);
+        replicateKeys(command, checkedKeys(command), key -> owner);
         super.sendToOwner(command, owner);
     }
 
     @Override
     protected void sendKeyed(Command command, ReplyJoiner joiner) {
         List<byte[]> keys = checkedKeys(command);
-        Plan plan = command.failedAt().isNone()
+        RoutePlan plan = command.failedNode().isNone()
                 ? plan(command)
-                : planner.planAvoiding(command.spec(), command.request(), command.failedAt());
+                : planner.planAvoiding(command.spec(), command.request(), command.failedNode());
         if (ReplicatedScripts.isWrapped(command.spec())) {
             sendScript(command, plan.parts().get(0), keys);
         } else {
-            copyBehind(command, keys, plan::nodeOfKey);
+            replicateKeys(command, keys, plan::nodeOfKey);
             sendPlan(command, plan, joiner);
         }
     }
 
-    /** Arranges the copies for a command that is sent next on the shared connections. */
-    private void copyBehind(Command command, List<byte[]> keys, IntFunction<Node> nodeOfKey) {
+    /** Schedules replication for the command that is sent next on the shared connections. */
+    private void replicateKeys(Command command, List<byte[]> keys, IntFunction<Node> nodeOfKey) {
         if (!keys.isEmpty()) {
             PendingCopies copies = awaitCopies(command, keys.size());
             for (int i = 0; i < keys.size(); i++) {
-                replicator.copyBehind(
+                replicator.copyPipelined(
                         command.session().connection(nodeOfKey.apply(i)), membership, keys.get(i), copies);
             }
         }
@@ -135,7 +135,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 command.spec().kind() == CommandKind.READ);
     }
 
-    private void sendScript(Command command, Plan.Part part, List<byte[]> keys) {
+    private void sendScript(Command command, RoutePlan.Part part, List<byte[]> keys) {
         part.frame().release();
         Node node = part.node();
         write(
@@ -146,24 +146,27 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         command,
                         node,
                         wrap(command.spec(), command.request()),
-                        copyBehindScript(command, node, keys),
-                        failure -> onFailure(command, node, failure)));
+                        replicateScriptKeys(command, node, keys),
+                        failure -> tryRetry(command, node, failure)));
     }
 
-    /** Like {@link #copyBehind}. The reply also waits for the undeclared keys, which the result must receive exactly once. */
-    private Consumer<List<byte[]>> copyBehindScript(Command command, Node node, List<byte[]> keys) {
+    /**
+     * Like {@link #replicateKeys}, but the reply also waits for undeclared keys. The returned consumer must be called
+     * exactly once with those keys.
+     */
+    private Consumer<List<byte[]>> replicateScriptKeys(Command command, Node node, List<byte[]> keys) {
         if (!planner.needsConfirmation(command.spec())) {
             return undeclared -> {};
         }
         NodeConnection connection = command.session().connection(node);
         PendingCopies copies = awaitCopies(command, keys.size() + 1);
-        keys.forEach(key -> replicator.copyBehind(connection, membership, key, copies));
-        Replicator.Run run = replicator.enter(connection, membership);
+        keys.forEach(key -> replicator.copyPipelined(connection, membership, key, copies));
+        Replicator.WriteContext context = replicator.enterVersion(connection, membership);
         return undeclared -> {
             copies.copyInPages(wrappedScripts.copyable(table, node, undeclared).stream()
-                    .map(key -> new PendingCopies.DeferredKey(run, key))
+                    .map(key -> new PendingCopies.DeferredKey(context, key))
                     .iterator());
-            copies.copied(membership.section().tolerated());
+            copies.onCopied(membership.section().tolerated());
         };
     }
 
@@ -208,7 +211,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     /** A blocking command that times out has changed nothing, but it has read its keys. */
     private boolean hasUsedKeys(ByteBuf reply) {
         boolean quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
-        return !RedisProtocol.isError(reply) && (quorumReads || !RedisProtocol.isNothing(reply));
+        return !RedisProtocol.isError(reply) && (quorumReads || !RedisProtocol.isNil(reply));
     }
 
     @Override
@@ -230,7 +233,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 transport(part.connection()),
                 part.execCall(),
                 keys,
-                reply -> !RedisProtocol.isNothing(reply),
+                reply -> !RedisProtocol.isNil(reply),
                 (reply, undeclared) -> hasScript ? unwrap(exec, node, reply, undeclared) : reply);
         return new TransactionPart(part.connection(), part.commands(), part.queueCall(), tracked);
     }
@@ -254,7 +257,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     @Override
-    protected boolean onFailure(Command command, Node node, Failure failure) {
+    protected boolean tryRetry(Command command, Node node, Failure failure) {
         if (failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command)) {
             command.request().restoreArguments();
             return command.retryOnce(failure, node);
@@ -262,7 +265,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (command.spec().kind() == CommandKind.READ && !failure.isTimeout()) {
             return loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
         }
-        return super.onFailure(command, node, failure);
+        return super.tryRetry(command, node, failure);
     }
 
     /**
@@ -273,28 +276,28 @@ public final class ReplicatedBackend extends StandaloneBackend {
         CommandSpec spec = command.spec();
         return spec.kind() == CommandKind.READ
                 && !planner.needsConfirmation(spec)
-                && (command.treatment() == Treatment.SPLIT
-                        || (command.treatment() == Treatment.KEYED && spec.onlyKey() > 0))
+                && (command.treatment() == RoutingMode.SPLIT
+                        || (command.treatment() == RoutingMode.KEYED && spec.onlyKey() > 0))
                 && !UNBOUNDED_READS.contains(spec.name());
     }
 
     /** If a part of a split read fails, the whole command is planned again. */
     @Override
-    protected Call partCall(Command command, Plan.Part part, JoinedReply joined, int index) {
-        if (command.treatment() != Treatment.SPLIT || !mayFailOver(command)) {
+    protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
+        if (command.treatment() != RoutingMode.SPLIT || !mayFailOver(command)) {
             return super.partCall(command, part, joined, index);
         }
         command.request().frame().retain();
         return new RelayedCall(command.pending(), part.frame(), true) {
             @Override
-            protected void answered(ByteBuf reply) {
+            protected void onReply(ByteBuf reply) {
                 joined.put(index, reply);
                 command.request().release();
             }
 
             @Override
-            protected void failed(Failure failure) {
-                if (!joined.isCancelled() && onFailure(command, part.node(), failure)) {
+            protected void onFailure(Failure failure) {
+                if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
                     joined.cancel();
                 } else {
                     joined.put(index, command.session().error(failure.error()));

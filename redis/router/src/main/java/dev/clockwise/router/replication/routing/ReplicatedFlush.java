@@ -13,10 +13,10 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.reply.ScanCursor;
-import dev.clockwise.wire.reply.Words;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayDeque;
@@ -27,34 +27,34 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FLUSHALL and FLUSHDB under replication. A real flush would end every node's incarnation. So this scans each node, and
- * deletes the keys whose primary it is, like any other write. A replica may still have a key that its primary lacks, after a
- * delete that is not confirmed. So a second scan copies the keys that are left at replicas. It is not atomic. For one use, in
- * one event loop.
+ * Implements FLUSHALL and FLUSHDB under replication. A real flush would erase the replication state and make every node
+ * look restarted. Instead, each node is scanned and its primary keys are deleted as ordinary replicated writes. A
+ * second scan removes keys that remain only on replicas after an unconfirmed delete. The flush is not atomic.
+ * Single-use, and confined to one event loop.
  */
-final class ReplicatedFlush implements Replicator.Waiter {
+final class ReplicatedFlush implements Replicator.Callback {
 
     private static final int KEYS_PER_PAGE = 256;
 
     private final Command command;
     private final RoutingTable table;
-    private final Membership under;
-    private final Planner planner;
+    private final Membership membership;
+    private final RoutePlanner planner;
     private final Replicator replicator;
     private final Deque<Node> nodes;
 
     private ScanCursor cursor = ScanCursor.ofKeys();
     private boolean secondScan;
 
-    /** The copies and the reply of the present page. */
-    private int open;
+    /** The pending copies and replies of the current page. */
+    private int outstanding;
 
     private @Nullable String problem;
 
     ReplicatedFlush(Command command, ReplicaPlanner planner, Replicator replicator) {
         this.command = command;
         this.table = planner.table();
-        this.under = planner.membership();
+        this.membership = planner.membership();
         this.planner = planner;
         this.replicator = replicator;
         this.nodes = new ArrayDeque<>(planner.nodesWithAllKeys());
@@ -62,12 +62,15 @@ final class ReplicatedFlush implements Replicator.Waiter {
 
     void start() {
         Request request = command.request();
-        if (request.arguments() > 2
-                || (request.arguments() == 2 && !request.is(1, "async") && !request.is(1, "sync"))) {
+        if (request.argumentCount() > 2
+                || (request.argumentCount() == 2
+                        && !request.argumentEquals(1, "async")
+                        && !request.argumentEquals(1, "sync"))) {
             throw new RefusedException("ERR syntax error");
         }
-        if (under.holders().stream().anyMatch(holder -> holder.takesWrites() && !under.reaches(holder))) {
-            throw under.isPatient()
+        if (membership.holders().stream()
+                .anyMatch(holder -> holder.receivesWrites() && !membership.isReachable(holder))) {
+            throw membership.isAwaitingFailover()
                     ? new HeldException()
                     : new RefusedException(
                             "NODEDOWN a node is down, and has not been failed over: nothing was deleted; see the router's log");
@@ -82,19 +85,19 @@ final class ReplicatedFlush implements Replicator.Waiter {
         }
         if (nodes.isEmpty() && !secondScan) {
             secondScan = true;
-            under.holders().stream().filter(Holder::takesWrites).forEach(holder -> nodes.add(holder.node()));
+            membership.holders().stream().filter(Holder::receivesWrites).forEach(holder -> nodes.add(holder.node()));
         }
         if (problem != null) {
             command.pending()
                     .error(Failure.Kind.UNKNOWN.code() + " some keys may be left (" + problem
                             + "): send the command again");
         } else if (nodes.isEmpty()) {
-            command.answer("OK");
+            command.reply("OK");
         } else {
             NodeConnection connection = command.session().connection(nodes.getFirst());
-            open = 1;
+            outstanding = 1;
             await(NodeClient.over(connection)
-                    .ask(cursor.nextCommand(KEYS_PER_PAGE))
+                    .execute(cursor.nextCommand(KEYS_PER_PAGE))
                     .thenCompose(page -> delete(connection, cursor.advance(page))));
         }
     }
@@ -104,50 +107,50 @@ final class ReplicatedFlush implements Replicator.Waiter {
             cursor = ScanCursor.ofKeys();
             nodes.removeFirst();
         }
-        List<byte[]> words = new ArrayList<>(List.of(Words.word("UNLINK")));
-        RoutingTable now = command.session().loop().table();
+        List<byte[]> arguments = new ArrayList<>(List.of(RespConversions.toArgument("UNLINK")));
+        RoutingTable latest = command.session().loop().table();
         for (Value found : page) {
             byte[] key = ((Value.Text) found).bytes();
-            Node primary = Planner.ownerOf(table, key);
+            Node primary = RoutePlanner.ownerOf(table, key);
             boolean atPrimary = Endpoint.of(primary).equals(Endpoint.of(connection.node()));
-            if (now.version() != table.version() || ReservedKeys.has(key) || atPrimary == secondScan) {
+            if (latest.version() != table.version() || ReservedKeys.contains(key) || atPrimary == secondScan) {
                 continue;
             }
-            if (planner.servesUnder(now, primary, key, KeyPolicy.Use.WRITE)) {
-                open++;
+            if (planner.servesUnder(latest, primary, key, KeyPolicy.Use.WRITE)) {
+                outstanding++;
                 if (atPrimary) {
-                    words.add(key);
+                    arguments.add(key);
                 }
-                replicator.copyBehind(command.session().connection(primary), under, key, this);
+                replicator.copyPipelined(command.session().connection(primary), membership, key, this);
             } else {
                 problem = "some keys cannot be written now";
             }
         }
-        return words.size() == 1
+        return arguments.size() == 1
                 ? CompletableFuture.completedFuture(new Value.Nothing())
-                : NodeClient.over(connection).ask(words);
+                : NodeClient.over(connection).execute(arguments);
     }
 
     private void await(CompletableFuture<Value> reply) {
         CompletableFuture<?> unused = reply.whenComplete((done, failure) -> {
             if (failure == null) {
-                copied(0);
+                onCopied(0);
             } else {
-                failed(NodeClient.Failed.of(failure).error());
+                onFailed(NodeClient.CommandFailure.of(failure).error());
             }
         });
     }
 
     @Override
-    public void copied(int replicas) {
-        if (--open == 0) {
-            command.session().loop().loop().execute(this::scan);
+    public void onCopied(int replicas) {
+        if (--outstanding == 0) {
+            command.session().loop().eventLoop().execute(this::scan);
         }
     }
 
     @Override
-    public void failed(String why) {
-        problem = why;
-        copied(0);
+    public void onFailed(String reason) {
+        problem = reason;
+        onCopied(0);
     }
 }

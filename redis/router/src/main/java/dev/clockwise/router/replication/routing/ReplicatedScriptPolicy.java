@@ -5,7 +5,7 @@ import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import java.util.HashSet;
 import java.util.Set;
@@ -16,18 +16,18 @@ public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPol
 
     /** All nodes lack the wrapped scripts when replication begins. */
     @Override
-    public boolean needsFullLoad(RoutingTable before) {
-        return before.membership() == null;
+    public boolean needsFullLoad(RoutingTable previous) {
+        return previous.membership() == null;
     }
 
     /** A node misses loads while it is out of sync. */
     @Override
-    public Set<Node> staleNodes(RoutingTable before, RoutingTable now) {
-        if (needsFullLoad(before)) {
-            return Set.copyOf(now.activeOrJoining());
+    public Set<Node> staleNodes(RoutingTable previous, RoutingTable current) {
+        if (needsFullLoad(previous)) {
+            return Set.copyOf(current.activeOrJoining());
         }
-        Set<Node> returned = new HashSet<>(now.serving());
-        before.serving().forEach(returned::remove);
+        Set<Node> returned = new HashSet<>(current.serving());
+        previous.serving().forEach(returned::remove);
         return returned;
     }
 
@@ -36,8 +36,9 @@ public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPol
     public CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
         ScriptCatalog.Wrapped wrapped = catalog.wrap(script);
         return CompletableFuture.allOf(
-                        NodeClient.over(connection).ask("SCRIPT", "LOAD", wrapped.text()),
-                        NodeScript.registerScript(NodeClient.over(connection), wrapped.clientSha(), wrapped.sha()))
-                .handle((done, problem) -> problem == null);
+                        NodeClient.over(connection).execute("SCRIPT", "LOAD", wrapped.text()),
+                        ReplicationScript.registerScript(
+                                NodeClient.over(connection), wrapped.clientSha(), wrapped.sha()))
+                .handle((done, error) -> error == null);
     }
 }

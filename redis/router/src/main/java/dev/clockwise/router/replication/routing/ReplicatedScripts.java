@@ -6,20 +6,20 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.router.route.HeldException;
-import dev.clockwise.router.route.Planner;
-import dev.clockwise.topology.text.Wording;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -51,14 +51,14 @@ public final class ReplicatedScripts {
     private final FleetLoop loop;
     private final ScriptCatalog catalog;
 
-    private long nextLogAt;
+    private long nextLogNanos;
     private boolean warnedOfFunctions;
 
     public ReplicatedScripts(FleetLoop loop, ScriptCatalog catalog) {
         this.loop = loop;
         this.catalog = catalog;
 
-        this.nextLogAt = loop.nanoTime();
+        this.nextLogNanos = loop.nanoTime();
     }
 
     /** Returns whether a command runs a script that is wrapped. */
@@ -75,7 +75,7 @@ public final class ReplicatedScripts {
         });
     }
 
-    /** Holds a command while the servers are asked for the scripts that it names, and that another router has loaded. */
+    /** Holds a command while looking up scripts that it refers to and that another router may have loaded. */
     void prepare(Command command, Membership membership) {
         String name = command.spec().name();
         if (name.equals("fcall") && !warnedOfFunctions) {
@@ -88,33 +88,33 @@ public final class ReplicatedScripts {
             return;
         }
         List<CompletableFuture<?>> lookups = new ArrayList<>();
-        boolean one = name.startsWith("evalsha");
-        for (int i = one ? 1 : 2; i < (one ? 2 : command.request().arguments()); i++) {
+        boolean singleSha = name.startsWith("evalsha");
+        for (int i = singleSha ? 1 : 2; i < (singleSha ? 2 : command.request().argumentCount()); i++) {
             String sha = sha(command.request(), i);
             if (catalog.needsLookup(sha, loop.nanoTime()) && SHA.matcher(sha).matches()) {
                 lookups.add(lookUp(sha, membership));
             }
         }
         if (!lookups.isEmpty()) {
-            CompletableFuture<?> unused = Stages.all(lookups)
+            CompletableFuture<?> unused = Futures.allOf(lookups)
                     .thenRunAsync(
                             () -> {
                                 command.markScriptsResolved();
                                 command.client().resume();
                             },
-                            loop.loop());
+                            loop.eventLoop());
             throw new HeldException();
         }
     }
 
     private CompletableFuture<?> lookUp(String sha, Membership membership) {
         CompletableFuture<Boolean> found = new CompletableFuture<>();
-        List<CompletableFuture<Void>> answers = membership.holders().stream()
-                .filter(holder -> holder.isInSync() && membership.reaches(holder))
+        List<CompletableFuture<Void>> replies = membership.holders().stream()
+                .filter(holder -> holder.isInSync() && membership.isReachable(holder))
                 .limit(MAX_LOOKUP_NODES)
                 .map(holder -> lookUp(sha, holder, found))
                 .toList();
-        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> {
+        CompletableFuture<?> unused = Futures.allOf(replies).whenComplete((done, error) -> {
             if (!found.isDone()) {
                 catalog.lookupFailed(sha, loop.nanoTime());
                 found.complete(false);
@@ -123,13 +123,14 @@ public final class ReplicatedScripts {
         return found;
     }
 
-    private CompletableFuture<Void> lookUp(String sha, Holder at, CompletableFuture<Boolean> found) {
-        return NodeScript.findScript(NodeClient.over(loop.to(at.node())), sha).thenAccept(reply -> {
-            if (reply instanceof Value.Text wrappedSha) {
-                catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));
-                found.complete(true);
-            }
-        });
+    private CompletableFuture<Void> lookUp(String sha, Holder holder, CompletableFuture<Boolean> found) {
+        return ReplicationScript.findScript(NodeClient.over(loop.connectionTo(holder.node())), sha)
+                .thenAccept(reply -> {
+                    if (reply instanceof Value.Text wrappedSha) {
+                        catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));
+                        found.complete(true);
+                    }
+                });
     }
 
     private static String sha(Request request, int argument) {
@@ -144,7 +145,7 @@ public final class ReplicatedScripts {
      */
     record Rewritten(ByteBuf frame, String clientSha) {}
 
-    /** Rewrites {@code EVAL} or {@code EVALSHA}. The request stays the caller's. */
+    /** Rewrites {@code EVAL} or {@code EVALSHA}. The caller keeps its reference to the request. */
     Rewritten rewrite(CommandSpec spec, Request request, boolean replicaIsFull) {
         String clientSha;
         byte[] script;
@@ -162,10 +163,10 @@ public final class ReplicatedScripts {
         }
         ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(request.frame().readableBytes() + script.length + 64);
         RespWriter out = new RespWriter(frame, RespWriter.RESP2)
-                .array(request.arguments() + 1)
+                .array(request.argumentCount() + 1)
                 .blob(request.argument(0))
                 .blob(script);
-        for (int i = 2; i < request.arguments(); i++) {
+        for (int i = 2; i < request.argumentCount(); i++) {
             out.blob(request.argument(i));
         }
         out.blob(ScriptWrapper.lastArgument(replicaIsFull));
@@ -174,19 +175,19 @@ public final class ReplicatedScripts {
 
     /** Returns {@code SCRIPT EXISTS} for the SHAs that {@code EVALSHA} would send, so that the two commands agree. */
     byte[][] rewriteExists(Request request) {
-        byte[][] words = new byte[request.arguments()][];
-        for (int i = 0; i < words.length; i++) {
+        byte[][] arguments = new byte[request.argumentCount()][];
+        for (int i = 0; i < arguments.length; i++) {
             String wrappedSha = i < 2 ? null : catalog.resolve(sha(request, i), loop.nanoTime());
-            words[i] = wrappedSha == null
+            arguments[i] = wrappedSha == null
                     ? ByteBufUtil.getBytes(request.argument(i))
                     : wrappedSha.getBytes(StandardCharsets.US_ASCII);
         }
-        return words;
+        return arguments;
     }
 
     /**
-     * Like {@link ScriptWrapper#unwrap}. A reply that was too large to be read has taken the undeclared keys with it, so a
-     * script that may write must not be reported as carried out.
+     * Like {@link ScriptWrapper#unwrap}. If the reply was dropped for its size, the list of undeclared keys is lost
+     * too, so a script that may write gets OUTCOMEUNKNOWN.
      */
     ByteBuf unwrap(ClientContext client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
         if (!mayWrite
@@ -195,29 +196,29 @@ public final class ReplicatedScripts {
             return ScriptWrapper.unwrap(reply, written);
         }
         reply.release();
-        String problem = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
+        String message = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
                 + " not replicated: let it return less, or raise -Xmx, and run clockwise audit --repair";
-        warn(problem);
-        return client.session().error(Failure.Kind.UNKNOWN.code() + " " + problem);
+        warn(message);
+        return client.session().error(Failure.Kind.UNKNOWN.code() + " " + message);
     }
 
-    private void warn(String problem) {
-        if (loop.nanoTime() - nextLogAt >= 0) {
-            nextLogAt = loop.nanoTime() + LOG_INTERVAL_NANOS;
-            LOG.warn("{}", problem);
+    private void warn(String message) {
+        if (loop.nanoTime() - nextLogNanos >= 0) {
+            nextLogNanos = loop.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn("{}", message);
         }
     }
 
-    /** Returns the undeclared keys that can be copied from the node at which a script wrote them. It logs any other. */
+    /** Returns the undeclared keys that belong to the node on which the script ran, and logs the others. */
     List<byte[]> copyable(RoutingTable table, Node node, List<byte[]> written) {
         List<byte[]> keys = new ArrayList<>();
         for (byte[] key : written) {
-            if (!ReservedKeys.has(key)
-                    && Endpoint.of(Planner.ownerOf(table, key)).equals(Endpoint.of(node))) {
+            if (!ReservedKeys.contains(key)
+                    && Endpoint.of(RoutePlanner.ownerOf(table, key)).equals(Endpoint.of(node))) {
                 keys.add(key);
             } else {
                 warn(
-                        "a script at node " + node.quotedId() + " used key " + Wording.key(key, 0, key.length)
+                        "a script at node " + node.quotedId() + " used key " + Formatting.key(key, 0, key.length)
                                 + ", which belongs to another node, so a write to it is not replicated and other commands do not"
                                 + " find it: use a placement with hash tags or tag prefixes, and one tag for all keys of a script");
             }

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A wrapped script on its way to a node. The client gets the reply that its own script would have given. Used in one event loop. */
+/**
+ * A call of a wrapped script. The client receives the reply that its original script would have returned. Confined to
+ * one event loop.
+ */
 final class ScriptCall extends RelayedCall {
     private final ReplicatedScripts scripts;
     private final Command command;
@@ -52,7 +55,7 @@ final class ScriptCall extends RelayedCall {
     }
 
     @Override
-    protected void answered(ByteBuf wrappedReply) {
+    protected void onReply(ByteBuf wrappedReply) {
         List<byte[]> written = new ArrayList<>();
         ByteBuf reply =
                 scripts.unwrap(command.client(), wrappedReply, command.spec().kind() != CommandKind.READ, written);
@@ -62,7 +65,7 @@ final class ScriptCall extends RelayedCall {
             reply.release();
             answerError(error);
         } else {
-            super.answered(reply);
+            super.onReply(reply);
         }
         command.request().release();
     }
@@ -73,23 +76,23 @@ final class ScriptCall extends RelayedCall {
         if (!error.startsWith("-ERR Error compiling script")
                 || !request.hasArguments()
                 || command.spec().name().startsWith("evalsha")) {
-            super.answered(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
+            super.onReply(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
             return;
         }
         CompletableFuture<?> unused = NodeClient.over(command.session().connection(node))
-                .ask("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
-                .whenComplete((sha, problem) -> command.pending()
+                .execute("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
+                .whenComplete((sha, cause) -> command.pending()
                         .error(
-                                problem == null
+                                cause == null
                                         ? error.substring(1).strip()
-                                        : NodeClient.Failed.of(problem).error()));
+                                        : NodeClient.CommandFailure.of(cause).error()));
     }
 
     @Override
-    protected void failed(Failure failure) {
+    protected void onFailure(Failure failure) {
         onWritten.accept(List.of());
         if (!retry.test(failure)) {
-            super.failed(failure);
+            super.onFailure(failure);
         }
         command.request().release();
     }

@@ -3,12 +3,12 @@ package dev.clockwise.router.replication.routing;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.replication.LargeKeys;
+import dev.clockwise.router.replication.LargeKeyGuard;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.Arrays;
 import java.util.List;
@@ -23,12 +23,12 @@ final class WriteLimits {
         if (!spec.mayGrow() || keys.isEmpty()) {
             return;
         }
-        LargeKeys large = replicator.largeKeys();
-        for (int i = 1; request.frame().readableBytes() > large.limit() && i < request.arguments(); i++) {
-            large.requireValue(
-                    keys.get(spec.treatment() == Treatment.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
+        LargeKeyGuard large = replicator.largeKeys();
+        for (int i = 1; request.frame().readableBytes() > large.limit() && i < request.argumentCount(); i++) {
+            large.checkValueSize(
+                    keys.get(spec.routingMode() == RoutingMode.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
         }
-        growingKeys(spec, keys).forEach(large::requireRoomToGrow);
+        growingKeys(spec, keys).forEach(large::checkCanGrow);
         Holder full = replicator.fullReplica(membership, keys);
         if (full != null) {
             throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + full

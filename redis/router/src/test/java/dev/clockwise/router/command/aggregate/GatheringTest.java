@@ -8,7 +8,7 @@ import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
-import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
@@ -64,7 +64,7 @@ class GatheringTest {
         }
 
         @Override
-        public void read(boolean wanted) {}
+        public void setReading(boolean wanted) {}
 
         @Override
         public void close() {}
@@ -90,7 +90,7 @@ class GatheringTest {
     }
 
     private static <T> T in(FleetLoop loop, Callable<T> action) throws Exception {
-        return loop.loop().submit(action).get(30, TimeUnit.SECONDS);
+        return loop.eventLoop().submit(action).get(30, TimeUnit.SECONDS);
     }
 
     private static long held(FleetLoop loop, ClientSession session) throws Exception {
@@ -107,7 +107,7 @@ class GatheringTest {
 
     @Test
     @Tag("long")
-    void whatWaitsForASilentNodeCountsAsHeldUntilTheReplyIsThere() throws Exception {
+    void partialRepliesCountTowardClientMemoryUntilTheLastNodeReplies() throws Exception {
         try (RedisServer node = RedisServer.start();
                 ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EventLoops loops = EventLoops.start("test", 1)) {
@@ -133,10 +133,10 @@ class GatheringTest {
 
                 Sink sink = new Sink();
                 ClientSession session =
-                        in(loop, () -> router.commands(loop, Admission.OPEN).open(Limits.DEFAULT, sink));
+                        in(loop, () -> router.commands(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
                 in(loop, () -> {
-                    session.received(request);
+                    session.onData(request);
                     return session;
                 });
                 long held = 0;

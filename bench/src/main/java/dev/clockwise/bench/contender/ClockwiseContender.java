@@ -1,0 +1,107 @@
+package dev.clockwise.bench.contender;
+
+import dev.clockwise.Balance;
+import dev.clockwise.Method;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.PlacementRule;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.placement.SlotsRule;
+import java.util.OptionalDouble;
+
+/** Adapts a Clockwise placement for the benchmarks. */
+public final class ClockwiseContender implements Contender {
+
+    /** Large enough for the biggest benchmarked ring. */
+    private static final int MAX_POINTS = 1 << 22;
+
+    private final Placement placement;
+    private final Topology afterJoin;
+    private final Topology afterLeave;
+
+    private ClockwiseContender(Placement placement, Topology afterJoin, Topology afterLeave) {
+        this.placement = placement;
+        this.afterJoin = afterJoin;
+        this.afterLeave = afterLeave;
+    }
+
+    private static ClockwiseContender of(PlacementRule rule, int nodes) {
+        Members<Node> members = Members.of(nodes, Ids::node);
+        return new ClockwiseContender(
+                Placement.of(Topology.of(rule, members.nodes())),
+                Topology.of(rule, members.afterJoin()),
+                Topology.of(rule, members.afterLeave()));
+    }
+
+    /** Creates a native ring with 160 points per node. */
+    public static ClockwiseContender ring(int nodes) {
+        return of(RingRule.NATIVE.withMaxPoints(MAX_POINTS), nodes);
+    }
+
+    /** Creates a slots placement with 2^16 slots for up to 10 nodes, 2^18 for up to 100, and 2^20 otherwise. */
+    public static ClockwiseContender slots(int nodes) {
+        return of(SlotsRule.ofBits(nodes <= 10 ? 16 : nodes <= 100 ? 18 : 20), nodes);
+    }
+
+    public Placement placement() {
+        return placement;
+    }
+
+    @Override
+    public Object owner(String key) {
+        return placement.owner(key);
+    }
+
+    @Override
+    public Object owner(byte[] key) {
+        return placement.owner(key);
+    }
+
+    @Override
+    public Object ownerOfHash(long hash) {
+        return placement.ownerAt(hash);
+    }
+
+    @Override
+    public Contender rebuild() {
+        return with(Placement.of(placement.topology()));
+    }
+
+    @Override
+    public Contender addNode() {
+        return with(placement.changedTo(afterJoin));
+    }
+
+    @Override
+    public Contender removeNode() {
+        return with(placement.changedTo(afterLeave));
+    }
+
+    private ClockwiseContender with(Placement other) {
+        return new ClockwiseContender(other, afterJoin, afterLeave);
+    }
+
+    @Override
+    public Object structure() {
+        return placement;
+    }
+
+    @Override
+    public Object[] nodes() {
+        return new Object[] {placement.topology()};
+    }
+
+    @Override
+    public long points() {
+        return placement.footprint().points();
+    }
+
+    @Override
+    public OptionalDouble exactMaxOverMean() {
+        Balance balance = Balance.of(placement);
+        return balance.method() == Method.EXACT
+                ? OptionalDouble.of(balance.maxOverMean().toDouble())
+                : OptionalDouble.empty();
+    }
+}

@@ -1,0 +1,145 @@
+package dev.clockwise.cli.compare;
+
+import dev.clockwise.Balance;
+import dev.clockwise.Method;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Share;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.NodeRemovals.Removal;
+import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.KeyMeasure;
+import dev.clockwise.placement.Slots;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Determines which nodes would take over each node's keys if it failed, in a single pass over the arcs or slots. The
+ * successor is the second node in a key's preference list. Zones are ignored because they affect replica order but not
+ * ownership.
+ */
+final class SuccessorAnalysis {
+
+    /** The portion of a failed node's keys that one successor takes over. */
+    private static final class Takeover {
+        private final int successor;
+        private final KeyMeasure.Tally tally;
+        private long arcs;
+
+        Takeover(int successor, KeyMeasure.Tally tally) {
+            this.successor = successor;
+            this.tally = tally;
+        }
+    }
+
+    private final Arcs spans;
+    private final List<Balance.NodeShare> nodes = new ArrayList<>();
+    private final List<Map<Integer, Takeover>> takeoversByNode = new ArrayList<>();
+    private final Function<Node, Share> capacity;
+    private final List<Balance.NodeShare> fullestFirst;
+
+    SuccessorAnalysis(Placement placement, Function<Node, Share> capacity) {
+        this.spans = (Arcs) (placement.ownership() instanceof Slots ? placement : withoutZones(placement)).ownership();
+        this.capacity = capacity;
+        for (Balance.NodeShare nodeShare : Balance.of(placement).nodes()) {
+            if (nodeShare.node().isActive()) {
+                nodes.add(nodeShare);
+                takeoversByNode.add(new HashMap<>());
+            }
+        }
+        fullestFirst = new ArrayList<>(nodes);
+        fullestFirst.sort(Comparator.comparing(
+                nodeShare -> nodeShare.share().over(capacity.apply(nodeShare.node())), Comparator.reverseOrder()));
+        assignCells(KeyMeasure.of(placement.keyHash()));
+    }
+
+    /**
+     * Returns whether the single-pass analysis is valid for this placement and finishes within seconds. For slot
+     * placements, the cost is slots times nodes.
+     */
+    static boolean supports(Placement placement) {
+        return Candidates.hasMinimalMovement(placement.topology().rule())
+                && placement.ownership() instanceof Arcs spans
+                && (!(spans instanceof Slots)
+                        || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
+    }
+
+    /** Returns the movement caused by removing each active node. Requires at least two active nodes. */
+    static List<Removal> removals(Placement placement) {
+        SuccessorAnalysis analysis = new SuccessorAnalysis(placement, node -> Share.of(node.scaledWeight(), 1));
+        return IntStream.range(0, analysis.nodes.size())
+                .mapToObj(analysis::removal)
+                .toList();
+    }
+
+    List<NodeFailure> failures() {
+        return IntStream.range(0, nodes.size()).mapToObj(this::failure).toList();
+    }
+
+    private static Placement withoutZones(Placement placement) {
+        Topology topology = placement.topology();
+        if (topology.nodes().stream().allMatch(node -> node.zone() == null)) {
+            return placement;
+        }
+        List<Node> nodes =
+                topology.nodes().stream().map(node -> node.withZone(null)).toList();
+        return Placement.of(Topology.of(topology.rule(), nodes));
+    }
+
+    private void assignCells(KeyMeasure measure) {
+        Map<String, Integer> indexById = new HashMap<>();
+        spans.nodes().forEach(node -> indexById.put(node.id(), indexById.size()));
+        int last = spans.cells() - 1;
+        int previousOwner = spans.ownerNumber(last);
+        int previousSuccessor = successorOf(last, indexById);
+        for (int cell = 0; cell <= last; cell++) {
+            int owner = spans.ownerNumber(cell);
+            int successor = successorOf(cell, indexById);
+            Takeover takeover = takeoversByNode
+                    .get(owner)
+                    .computeIfAbsent(successor, number -> new Takeover(number, measure.tally()));
+            takeover.tally.add(spans.start(cell), spans.end(cell));
+            takeover.arcs += owner == previousOwner && successor == previousSuccessor ? 0 : 1;
+            previousOwner = owner;
+            previousSuccessor = successor;
+        }
+    }
+
+    private int successorOf(int cell, Map<String, Integer> indexById) {
+        return spans instanceof Slots slots
+                ? slots.heirNumber(cell)
+                : indexById.getOrDefault(spans.owners(cell, 2).get(1).id(), -1);
+    }
+
+    /**
+     * Computes the effect of one node's failure. Only its successors and the previously fullest surviving node can be
+     * the fullest afterward.
+     */
+    private NodeFailure failure(int failedIndex) {
+        List<Balance.NodeShare> after = new ArrayList<>(fullestFirst.subList(0, 2));
+        after.remove(nodes.get(failedIndex));
+        for (Takeover takeover : takeoversByNode.get(failedIndex).values()) {
+            Balance.NodeShare successor = nodes.get(takeover.successor);
+            after.add(new Balance.NodeShare(
+                    successor.node(), successor.share().plus(takeover.tally.share()), successor.ideal()));
+        }
+        return NodeFailure.of(nodes.get(failedIndex).node(), after, capacity);
+    }
+
+    private Removal removal(int failedIndex) {
+        Balance.NodeShare leaver = nodes.get(failedIndex);
+        Map<Integer, Takeover> takeovers = takeoversByNode.get(failedIndex);
+        long arcs =
+                takeovers.values().stream().mapToLong(takeover -> takeover.arcs).sum();
+        Share weight = capacity.apply(leaver.node());
+        Share otherWeights = weight.over(leaver.ideal()).minusOrZero(weight);
+        NodeMovement movement =
+                new NodeMovement(leaver.share(), leaver.ideal(), Share.ZERO, arcs, takeovers.size(), Method.EXACT);
+        return new Removal(leaver.node(), movement, failure(failedIndex).load().times(otherWeights));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.clockwise.cli.explain;
+
+import dev.clockwise.Node;
+import dev.clockwise.PreferenceList;
+import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes that store one key in a replicated topology.
+ *
+ * @param members the nodes, in preference list order
+ * @param unavailable whether a recorded outage left the key without an in-sync copy, regardless of the current node
+ *     states
+ */
+record KeyReplicaSet(List<Member> members, boolean unavailable) {
+
+    /**
+     * Returns the replica set, or null if the topology has no valid replication. {@code preferenceList} returns the
+     * first N nodes for the key.
+     */
+    static @Nullable KeyReplicaSet of(Revision revision, IntFunction<PreferenceList> preferenceList) {
+        if (revision.storedReplicas() == 1 || !revision.replicationFits()) {
+            return null;
+        }
+        Replication replication = revision.replication().orElseThrow();
+        List<String> ids = preferenceList.apply(replication.replicas()).stream()
+                .map(Node::id)
+                .toList();
+        return new KeyReplicaSet(
+                ids.stream().flatMap(id -> replication.member(id).stream()).toList(),
+                replication.outageOf(ids).isPresent());
+    }
+
+    /** Returns the key's primary, which is its first in-sync node. */
+    Optional<Member> primary() {
+        return members.stream()
+                .filter(member -> member.isInSync() && !unavailable)
+                .findFirst();
+    }
+
+    void write(Json json) {
+        json.text("primary", primary().map(Member::id).orElse(null))
+                .array("holders", members, member -> ReplicationStatus.write(member, json));
+    }
+}

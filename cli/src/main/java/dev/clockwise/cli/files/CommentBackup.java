@@ -1,0 +1,37 @@
+package dev.clockwise.cli.files;
+
+import dev.clockwise.topology.document.DocumentFile;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Backs up a topology file that contains comments, because rewriting the file discards them. */
+public final class CommentBackup {
+
+    private static final Pattern COMMENT = Pattern.compile("(^|[\\s\\h])#");
+
+    private CommentBackup() {}
+
+    /**
+     * Copies the file to a new sibling that only the current user can read. Never overwrites a file or writes through a
+     * symbolic link.
+     *
+     * @return the backup, or null if the file has no comments
+     */
+    public static @Nullable Path create(Path file, long version) throws IOException {
+        byte[] text = DocumentFile.read(file);
+        if (!COMMENT.matcher(DocumentFile.text(text, file.toString())).find()) {
+            return null;
+        }
+        String name = file.getFileName() + ".version-" + version;
+        Path backup = Files.write(Files.createTempFile(file.resolveSibling("."), name + "-", ""), text);
+        try {
+            return Files.move(backup, file.resolveSibling(name));
+        } catch (FileAlreadyExistsException e) {
+            return backup;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.clockwise.cli.keys;
+
+import dev.clockwise.cli.terminal.ByteProgress;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.text.TextDecoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads keys from a file or standard input, one per line. A key can contain arbitrary bytes, and the final newline is
+ * optional. Unless the source is raw, the text encoding and line endings are normalized. Memory per sink is bounded by
+ * the block size and the longest key.
+ */
+public final class KeyReader {
+
+    public static final int MAX_KEY_BYTES = 16 << 20;
+
+    private static final String INPUT_KIND = "key file";
+
+    private static final int BLOCK_BYTES = 1 << 18;
+
+    private static final int MAX_THREADS = 16;
+
+    /** Receives keys in batches. */
+    public interface BatchSink {
+        /** Receives a batch, which is valid only during this call. */
+        void acceptBatch(KeyBatch batch);
+
+        /** Called before a read that may block, so that the sink can flush its output. */
+        default void onIdle() {}
+    }
+
+    /** Receives keys one at a time. */
+    public interface Sink extends BatchSink {
+        /** Receives a key. The byte range is valid only during this call. */
+        void accept(byte[] bytes, int offset, int length);
+
+        @Override
+        default void acceptBatch(KeyBatch batch) {
+            for (int i = 0; i < batch.count(); i++) {
+                accept(batch.bytes(), batch.offset(i), batch.length(i));
+            }
+        }
+    }
+
+    /**
+     * A sink that counts keys in parallel: each thread gets its own counter, and the results are merged.
+     *
+     * @param <C> the implementing type
+     */
+    public interface Counter<C extends Counter<C>> extends BatchSink {
+
+        /** Returns a new counter with the same configuration and no counts. */
+        C emptyCopy();
+
+        /** Adds the counts of another counter to this one. */
+        void merge(C other);
+    }
+
+    private KeyReader() {}
+
+    /** Passes every key to {@code sink}, showing progress on standard error. Fails if there are no keys. */
+    public static void readNonEmpty(KeySource source, Terminal terminal, Sink sink) {
+        requireKeys(source, read(source, terminal, sink));
+    }
+
+    /** Passes every key to {@code sink} and returns the number of keys. Progress and warnings go to standard error. */
+    public static long read(KeySource source, Terminal terminal, Sink sink) {
+        return read(source, terminal, List.of(sink));
+    }
+
+    /**
+     * Passes every line to {@code sink}, including blank lines and trailing CRs. The text is decoded unless the source
+     * is raw.
+     */
+    static void readLines(KeySource source, String name, Terminal terminal, Sink sink) {
+        forEach(source, name, terminal, () -> {}, List.of(sink));
+    }
+
+    /** Returns the number of counting threads to use on this machine. */
+    public static int defaultThreads() {
+        return Math.min(Runtime.getRuntime().availableProcessors(), MAX_THREADS);
+    }
+
+    /**
+     * Counts the keys in parallel, showing progress on standard error. Fails if there are no keys.
+     *
+     * @param threads the number of threads; keys arrive in file order only if this is 1
+     * @param counter an empty counter, which receives the merged result
+     */
+    public static <C extends Counter<C>> void count(KeySource source, Terminal terminal, int threads, C counter) {
+        List<C> counters = new ArrayList<>(List.of(counter));
+        while (counters.size() < threads) {
+            counters.add(counter.emptyCopy());
+        }
+        requireKeys(source, read(source, terminal, counters));
+        counters.stream().skip(1).forEach(counter::merge);
+    }
+
+    private static void requireKeys(KeySource source, long keys) {
+        if (keys == 0) {
+            throw new CliException(source.name(INPUT_KIND) + " contains no keys: specify a file with one key per line");
+        }
+    }
+
+    private static long read(KeySource source, Terminal terminal, List<? extends BatchSink> sinks) {
+        String name = source.name(INPUT_KIND);
+        Runnable onIdle = sinks.get(0)::onIdle;
+        if (source.raw()) {
+            return forEach(source, name, terminal, onIdle, sinks);
+        }
+        List<KeyLineFilter> filters = sinks.stream().map(KeyLineFilter::new).toList();
+        try {
+            forEach(source, name, terminal, onIdle, filters);
+        } catch (Output.BrokenPipeException e) {
+            KeyLineFilter.mergeWarnings(filters)
+                    .report(name, terminal); // the warnings also apply to the output already printed
+            throw e;
+        }
+        InputWarnings warnings = KeyLineFilter.mergeWarnings(filters);
+        warnings.report(name, terminal);
+        return warnings.keyCount();
+    }
+
+    private static long forEach(
+            KeySource source, String name, Terminal terminal, Runnable onIdle, List<? extends BatchSink> sinks) {
+        try (InputStream file = source.open(name, terminal);
+                ByteProgress progress = new ByteProgress(terminal, "reading keys", source.size());
+                InputStream watched = new ProgressInputStream(file, onIdle, progress::advance);
+                InputStream text = source.raw() ? watched : TextDecoder.open(watched)) {
+            return forEach(new BlockReader(source.raw() ? text : CarriageReturnFilter.wrapIfNeeded(text)), name, sinks);
+        } catch (IOException e) {
+            throw new CliException(name + " could not be read: " + DocumentFile.reason(e), e);
+        }
+    }
+
+    private static long forEach(BlockReader reader, String name, List<? extends BatchSink> sinks) throws IOException {
+        KeyWorkers workers = new KeyWorkers(reader, BLOCK_BYTES, MAX_KEY_BYTES + 1);
+        try {
+            workers.run(sinks);
+        } catch (BlockReader.LineTooLongException e) {
+            throw new CliException(
+                    name + ", line " + (workers.lines() + 1) + ": key exceeds the limit of " + MAX_KEY_BYTES
+                            + " bytes: check that the file has one key per line",
+                    e);
+        }
+        return workers.lines();
+    }
+}

@@ -1,0 +1,211 @@
+package dev.clockwise.cli.move;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.options.TopologyOptions;
+import dev.clockwise.cli.plan.ChangeOptions;
+import dev.clockwise.cli.plan.TopologyPublisher;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.up.ProvisioningClient;
+import dev.clockwise.mover.cluster.WeightChange;
+import dev.clockwise.mover.move.LastMove;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code move} arguments that select the topology store and the target topology. */
+final class MoveTargetOptions {
+
+    @Parameters(
+            paramLabel = "BEFORE AFTER",
+            arity = "0..2",
+            description = "The topology file or store that the routers follow, and the target topology document.")
+    private List<TopologyLocation> documents = List.of();
+
+    @Option(
+            names = {"-t", "--topology"},
+            paramLabel = "STORE",
+            description = "The topology store that the routers follow: a file, zk://HOSTS/PATH,"
+                    + " etcd://HOSTS/KEY or cluster://HOSTS (default: the topology of a local clockwise up).")
+    private @Nullable TopologyLocation store;
+
+    @Mixin
+    private ChangeOptions changes = new ChangeOptions();
+
+    @Option(names = "--placement", paramLabel = "TYPE", description = "The new placement, as in clockwise plan.")
+    private @Nullable String placement;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "Set the replication factor: store each key on N nodes. 1 disables replication. See"
+                    + " docs/replication.md.")
+    private @Nullable String replicas;
+
+    @Option(names = "--reverse", description = "Undo the last move, keeping all data written since.")
+    private boolean reverse;
+
+    @Option(
+            names = "--cancel",
+            description = "Cancel the move in progress and delete its leftover keys, without prompting.")
+    private boolean cancel;
+
+    boolean isCancel() {
+        return cancel;
+    }
+
+    boolean isReverse() {
+        return reverse;
+    }
+
+    WeightChange clusterChange() {
+        return changes.toClusterChange();
+    }
+
+    boolean setsReplicas() {
+        return replicas != null;
+    }
+
+    boolean hasDocuments() {
+        return !documents.isEmpty();
+    }
+
+    boolean hasExplicitStore() {
+        return store != null || !documents.isEmpty();
+    }
+
+    /** Validates the combination of arguments and returns the topology store that the routers follow. */
+    TopologyLocation resolveStore(Terminal terminal) {
+        long modeCount = Stream.of(!documents.isEmpty(), !changes.isEmpty() || placement != null, reverse, cancel)
+                .filter(given -> given)
+                .count();
+        if (replicas != null && cancel) {
+            throw error("--cancel and --replicas are mutually exclusive");
+        }
+        if (modeCount > 1
+                || (modeCount == 0 && replicas == null)
+                || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
+            throw error("specify either BEFORE and AFTER, or -t with one of: a change (--add, --remove,"
+                    + " --weight, --replace, --placement, --replicas), --reverse, --cancel");
+        }
+        if (documents.stream().anyMatch(TopologyLocation::isCluster)) {
+            throw error("BEFORE and AFTER are not supported with cluster://, because Redis Cluster has no"
+                    + " topology document: use -t cluster://… with --add, --remove or --weight");
+        }
+        if (!documents.isEmpty()) {
+            return documents.get(0);
+        }
+        if (store != null) {
+            return store;
+        }
+        List<String> served =
+                ProvisioningClient.servedFiles().stream().map(Path::toString).toList();
+        // Prefer an instance with embedded nodes, so that demo commands never modify a real topology.
+        return served.size() == 1 ? new TopologyLocation(served.get(0)) : TopologyLocation.UNSET.orLocal(terminal);
+    }
+
+    /** Returns the target topology. Its nodes may still have the placeholder address {@code embedded}. */
+    NamedTopology resolveTarget(
+            TopologyLocation storeName, NamedTopology before, TopologySource source, Terminal terminal) {
+        NamedTopology target = requestedTopology(storeName, before, source, terminal);
+        Topology topology = target.topology();
+        if (replicas != null) {
+            int copies = NumericOptions.parseInt("--replicas", replicas, 1, Topology.MAX_REPLICAS, "2");
+            return new NamedTopology(target.name(), target.revision().withTopology(topology.withReplicas(copies)));
+        }
+        int currentReplicas = before.revision().storedReplicas();
+        // Omitting the replicas field from a document must not silently disable replication.
+        if (!documents.isEmpty() && currentReplicas > 1 && topology.replicas() != currentReplicas) {
+            throw error(target.name() + " has replicas: " + topology.replicas()
+                    + ", but each key is currently stored on " + currentReplicas + " nodes: add --replicas "
+                    + currentReplicas + " to keep that, or --replicas " + topology.replicas() + " to change it");
+        }
+        return target;
+    }
+
+    private NamedTopology requestedTopology(
+            TopologyLocation storeName, NamedTopology before, TopologySource source, Terminal terminal) {
+        if (reverse) {
+            return beforeLastMove(before.revision(), source);
+        }
+        if (!documents.isEmpty()) {
+            NamedTopology draft = NamedTopology.read(documents.get(1));
+            TopologyPublisher.requireNoMoveIn(draft);
+            return draft;
+        }
+        NamedTopology changed =
+                changes.applyTo(before, placement == null ? null : TopologyOptions.plannedRule(placement), terminal);
+        Topology after = changed.topology();
+        for (Node node : changed.topology().nodes()) {
+            boolean isNew = before.topology().node(node.id()).isEmpty();
+            if (isNew && node.address() == null && !node.id().contains(":")) {
+                if (!ProvisioningClient.isAvailableFor(storeName)) {
+                    throw error("node " + node.quotedId() + " has no address: add --address " + node.id()
+                            + "=redis://HOST:PORT");
+                }
+                after = after.with(node.withAddress(NodeAddress.EMBEDDED));
+            }
+        }
+        return new NamedTopology(changed.name(), before.revision().then(after));
+    }
+
+    private static NamedTopology beforeLastMove(Revision current, TopologySource source) {
+        Optional<LastMove> found = LastMove.find(source);
+        // A user who means to cancel the current move must not reverse the previous one by mistake.
+        if (current.next().isPresent()
+                && found.filter(last -> equalIgnoringEpoch(
+                                last.reverseTopology(), current.next().get()))
+                        .isEmpty()) {
+            throw error("a move is in progress (version " + current.version() + " is "
+                    + current.state().word() + ") and has not reached cutover: stop it with --cancel");
+        }
+        LastMove last = found.orElseThrow(() ->
+                error("the history of " + source.name() + " has no move to reverse: specify the change explicitly"));
+        if (!equalIgnoringEpoch(last.after(), current.topology())) {
+            throw error("the topology has changed since the last move, and --reverse would also undo that"
+                    + " change: see clockwise topology history, and specify the change explicitly");
+        }
+        return new NamedTopology("as before the last move", current.then(last.reverseTopology()));
+    }
+
+    /**
+     * Reports a risk if the target document predates a topology change and might undo it. Versions published by a
+     * canceled move do not count as changes.
+     */
+    List<PreflightFinding> checkStaleDocument(Revision current, NamedTopology after, TopologySource source) {
+        long version = after.revision().version();
+        boolean stale = !documents.isEmpty()
+                && version <= current.version()
+                && source.history(version - 1, current.version()).stream()
+                        .anyMatch(entry -> !equalIgnoringEpoch(entry.revision().topology(), current.topology()));
+        return stale
+                ? List.of(new PreflightFinding(
+                        PreflightFinding.Level.RISK,
+                        "old-document",
+                        after.name() + " has version " + version
+                                + " and may undo a newer change: review the plan, then set its version to "
+                                + (current.version() + 1)))
+                : List.of();
+    }
+
+    static boolean equalIgnoringEpoch(Topology topology, Topology other) {
+        return topology.withEpoch(other.epoch()).equals(other);
+    }
+
+    private static CliException error(String message) {
+        return new CliException(message + "; nothing was changed");
+    }
+}

@@ -1,0 +1,148 @@
+package dev.clockwise.cli.options;
+
+import dev.clockwise.Placement;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.topology.document.KeyShares;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Formats the replication section of a topology document as text and JSON, consistently for all subcommands. */
+public final class ReplicationStatus {
+
+    public static final String MISMATCH_MESSAGE =
+            "the replication section does not match the topology's nodes, weights, zones or replicas, so"
+                    + " routers reject this document";
+
+    public static final String MISMATCH_REMEDY = "undo the edit, and make the change with clockwise move";
+
+    private ReplicationStatus() {}
+
+    /** Fails if the replication section does not match the topology. */
+    public static void requireConsistent(Revision revision) {
+        if (!revision.replicationFits()) {
+            throw new CliException(MISMATCH_MESSAGE + ": " + MISMATCH_REMEDY + "; nothing was changed");
+        }
+    }
+
+    /** Returns a summary of the replication factor and the number of in-sync nodes. */
+    public static String summary(Revision revision) {
+        return revision.replication()
+                .map(replication -> replication.replicas() == 1
+                        ? "Replication is being enabled by the move in progress."
+                        : "Each key is stored on " + Formatting.plural(replication.tolerated() + 1L, "node")
+                                + ". In sync: "
+                                + (replication.members().size()
+                                        - replication.notInSync().size()) + " of "
+                                + Formatting.plural(replication.members().size(), "node") + ", as last published.")
+                .orElse("Each key is stored on 1 node, without replication.");
+    }
+
+    /**
+     * The keys that have no in-sync copy.
+     *
+     * @param share their share of all keys, estimated from sample keys
+     * @param nodesWithLastCopies the nodes that still hold the last copy of some of these keys
+     */
+    public record Unavailable(double share, List<String> nodesWithLastCopies) {
+        /** Returns a description of the problem. */
+        public String problem() {
+            return "about " + Formatting.percent(share) + " of the keys have no in-sync copy";
+        }
+
+        /** Returns the remedy, with {@code options} appended to the suggested {@code recover} command. */
+        public String remedy(String options) {
+            String recover = "run clockwise recover" + options + " (not needed if the routers use lostKeys: miss)";
+            return nodesWithLastCopies.isEmpty()
+                    ? recover
+                    : "the last copies are on " + (nodesWithLastCopies.size() == 1 ? "node " : "nodes ")
+                            + Formatting.list(nodesWithLastCopies, 5)
+                            + ", so wait for them to come back; if they are lost, " + recover;
+        }
+    }
+
+    /** Returns the keys that have no in-sync copy according to the document, or empty if there are none. */
+    public static Optional<Unavailable> unavailable(Revision revision) {
+        return revision.replication()
+                .filter(replication -> revision.replicationFits() && replication.mayLackCopies(revision.topology()))
+                .map(replication -> {
+                    Set<String> notInSync =
+                            replication.notInSync().stream().map(Member::id).collect(Collectors.toSet());
+                    return new Unavailable(
+                            KeyShares.count(
+                                    Placement.of(revision.topology()),
+                                    replication.replicas(),
+                                    ids -> notInSync.containsAll(ids)
+                                            || replication.outageOf(ids).isPresent()),
+                            replication.members().stream()
+                                    .filter(member -> replication.outages().stream()
+                                            .anyMatch(outage -> outage.hasCompleteCopy(member)))
+                                    .map(member -> Formatting.quoted(member.id()))
+                                    .toList());
+                });
+    }
+
+    /** Describes a node's state, such as {@code out-of-sync since version 7, needs hinted handoff}. */
+    public static String describe(Member member) {
+        String state = member.state().word() + (member.isJoining() ? ", not in sync" : "") + " since version "
+                + member.since();
+        if (member.state() == Member.State.PROMOTING) {
+            return state + ", resyncing";
+        }
+        return state
+                + switch (member.missing()) {
+                    case NOTHING -> "";
+                    case HINTED -> ", needs hinted handoff";
+                    case UNKNOWN -> ", needs a full resync";
+                    case ALL -> ", came back empty and needs a full resync";
+                };
+    }
+
+    /**
+     * Returns one line for each node whose state or incarnation (the identity of its data set) differs between two
+     * revisions.
+     */
+    public static List<String> changes(Revision before, Revision after) {
+        List<String> lines = new ArrayList<>();
+        for (Member current : after.replication().map(Replication::members).orElse(List.of())) {
+            before.replication()
+                    .flatMap(replication -> replication.member(current.id()))
+                    .filter(previous -> !previous.equals(current))
+                    .ifPresent(previous -> lines.add(
+                            (previous.isInSync() && current.state() == Member.State.OUT_OF_SYNC ? "failover: " : "")
+                                    + Formatting.truncate(current.id(), 60)
+                                    + (previous.incarnation().equals(current.incarnation())
+                                            ? " is "
+                                            : " has a new incarnation, and is ")
+                                    + describe(current)));
+        }
+        return lines;
+    }
+
+    /** Writes the {@code replication} field, which is null if the topology is not replicated. */
+    public static void write(Revision revision, Json json) {
+        json.objectOrNull("replication", revision.replication().orElse(null), replication -> {
+            double unavailableShare =
+                    unavailable(revision).map(Unavailable::share).orElse(0.0);
+            json.number("replicas", replication.replicas())
+                    .flag("fits", revision.replicationFits())
+                    .number("unavailableShare", unavailableShare)
+                    .array("members", replication.members(), member -> write(member, json));
+        });
+    }
+
+    /** Writes a member as an element of an array. */
+    public static void write(Member member, Json json) {
+        json.object(() -> json.text("id", member.id())
+                .text("state", member.state().word())
+                .number("since", member.since())
+                .text("missing", member.missing().word()));
+    }
+}

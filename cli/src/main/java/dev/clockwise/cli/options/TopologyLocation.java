@@ -1,0 +1,148 @@
+package dev.clockwise.cli.options;
+
+import dev.clockwise.Node;
+import dev.clockwise.Position;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.StandardInput;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.RedactedAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The location of a topology: a file, {@code zk://…}, {@code etcd://…} or {@code cluster://…}. {@code toString()} omits
+ * credentials. Immutable.
+ */
+public final class TopologyLocation {
+
+    /** Placeholder for an option that was not specified. */
+    public static final TopologyLocation UNSET = new TopologyLocation("");
+
+    private final String text;
+
+    /** Standard input if the document is read from it; otherwise null. */
+    private final @Nullable StandardInput stdin;
+
+    public TopologyLocation(String text) {
+        this(text, null);
+    }
+
+    /** Creates a location from a command-line argument, in which {@code -} means standard input. */
+    public TopologyLocation(String text, @Nullable StandardInput stdin) {
+        this.text = text;
+        this.stdin = text.equals(StandardInput.ARGUMENT) ? stdin : null;
+    }
+
+    /** Returns this location or, if it is unset, the topology served by a local {@code clockwise up}. */
+    public TopologyLocation orLocal(Terminal terminal) {
+        return this != UNSET
+                ? this
+                : RouterRegistration.findTopology(terminal)
+                        .orElseThrow(
+                                () -> new CliException("no topology: specify the routers' topology with -t, or start a"
+                                        + " demo with clockwise up"));
+    }
+
+    String displayName() {
+        return stdin == null ? toString() : StandardInput.NAME;
+    }
+
+    /** Returns the file, or null if the location is a URL. */
+    public @Nullable Path file() {
+        return text.contains("://") && !Stores.isFile(text) ? null : Path.of(text);
+    }
+
+    /** Returns whether the location is a Redis Cluster. */
+    public boolean isCluster() {
+        return ClusterAddress.isClusterUri(text);
+    }
+
+    /** Returns a list containing the file, or an empty list if the location is a URL. */
+    public List<Path> files() {
+        Path file = file();
+        return file == null ? List.of() : List.of(file);
+    }
+
+    /**
+     * Returns the full location for opening a store. It may contain a password and must never be printed. Fails for
+     * standard input.
+     */
+    public String withSecrets() {
+        if (stdin != null) {
+            throw new CliException("a topology on standard input cannot be watched or modified: specify a file or a"
+                    + " store; nothing was changed");
+        }
+        return text;
+    }
+
+    /** Reads the document once. Files are read directly, which supports pipes and avoids loading the store clients. */
+    public Revision read() {
+        if (stdin != null) {
+            return TopologyDocument.parseRevision(
+                    DocumentFile.read(stdin.claim("a topology"), StandardInput.NAME), StandardInput.NAME);
+        }
+        Path file = file();
+        if (file != null) {
+            try {
+                return TopologyDocument.parseRevision(DocumentFile.read(file), file.toString());
+            } catch (DocumentException e) {
+                throw TopologyOptions.withImportAdvice(e);
+            }
+        }
+        try (TopologySource source = isCluster() ? ClusterSource.open(text) : TopologySource.open(text)) {
+            return isCluster() ? prepareClusterForDisplay(source.current()) : source.current();
+        }
+    }
+
+    /**
+     * Removes node addresses, which only add credentials to a cluster node's id, and puts unassigned slots on a
+     * placeholder node.
+     */
+    private static Revision prepareClusterForDisplay(Revision revision) {
+        Topology topology = revision.topology();
+        List<Node> nodes = new ArrayList<>();
+        Set<Position> unassigned = IntStream.range(0, ClusterView.SLOTS)
+                .mapToObj(Position::of)
+                .collect(Collectors.toCollection(TreeSet::new));
+        for (Node node : topology.nodes()) {
+            nodes.add(node.withAddress(null));
+            node.points().forEach(unassigned::remove);
+        }
+        if (!unassigned.isEmpty()) {
+            // Otherwise the placement would spread these slots over nodes that do not serve them.
+            nodes.add(Node.of("unassigned").withPoints(List.copyOf(unassigned)));
+        }
+        return revision.withTopology(Topology.of(topology.rule(), nodes).withEpoch(topology.epoch()));
+    }
+
+    /** Removes the credentials and query parameters from a URL argument. */
+    public static String withoutSecrets(String argument) {
+        int colon = argument.indexOf(":/"); // also match a mistyped URL with a single slash
+        int authorityStart = colon + (argument.startsWith("://", colon) ? 3 : 2);
+        return colon < 0
+                ? argument
+                : argument.substring(0, authorityStart) + RedactedAddress.of("@" + argument.substring(authorityStart));
+    }
+
+    @Override
+    public String toString() {
+        Path file = file();
+        return file == null ? withoutSecrets(text) : file.toString();
+    }
+}

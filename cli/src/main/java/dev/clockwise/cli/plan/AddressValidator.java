@@ -1,0 +1,86 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Validates node addresses before a topology is published to the routers. */
+public final class AddressValidator {
+
+    private AddressValidator() {}
+
+    /** Rejects the address {@code embedded} in ZooKeeper and etcd, because routers support it only in files. */
+    public static void requireSupportedBy(TopologyLocation store, Topology topology) {
+        for (Node node : topology.nodes()) {
+            if (store.file() == null && isEmbedded(node)) {
+                throw new CliException(
+                        "the address embedded is supported only in a topology file (was " + store + "): give node "
+                                + node.quotedId() + " an address such as redis://HOST:PORT; nothing was written");
+            }
+        }
+    }
+
+    /**
+     * Requires every node to have an address if all had one before, and a valid Redis address if all had one before.
+     */
+    public static void requireStillValid(Topology before, Topology after) {
+        if (before.nodes().isEmpty() || before.nodes().stream().anyMatch(node -> node.address() == null)) {
+            return;
+        }
+        boolean allRedis =
+                before.nodes().stream().allMatch(node -> findProblem(node).isEmpty());
+        for (Node node : after.nodes()) {
+            if (node.address() == null) {
+                throw new CliException("node " + node.quotedId()
+                        + " has no address, but all existing nodes do: set its address, or add --force if its id"
+                        + " is its address; nothing was written");
+            }
+            Optional<String> problem = allRedis ? findProblem(node) : Optional.empty();
+            if (problem.isPresent()) {
+                throw new CliException("routers would reject the address of node " + node.quotedId() + ": "
+                        + problem.get() + ", or add --force; nothing was written");
+            }
+        }
+    }
+
+    /** Requires active nodes to have distinct addresses, so that replicas are on different servers. */
+    static void requireDistinct(Topology topology) {
+        Map<String, Node> byServer = new HashMap<>();
+        for (Node node : topology.nodes()) {
+            boolean hasServer =
+                    node.isActive() && !isEmbedded(node) && findProblem(node).isEmpty();
+            Node duplicate = hasServer ? byServer.putIfAbsent(MovingKeys.server(node), node) : null;
+            if (duplicate != null) {
+                throw new CliException("nodes " + duplicate.quotedId() + " and " + node.quotedId()
+                        + " have the same address, " + MovingKeys.server(node)
+                        + ", but replicas need distinct servers: give each node its own address; nothing was written");
+            }
+        }
+    }
+
+    private static boolean isEmbedded(Node node) {
+        return NodeAddress.EMBEDDED.equals(node.address());
+    }
+
+    /** Returns advice on fixing the node's address if routers would reject it. */
+    private static Optional<String> findProblem(Node node) {
+        try {
+            var unused = NodeAddress.of(node);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            boolean hasBadCredentials = String.valueOf(e.getMessage()).contains(NodeAddress.ENCODING_HINT);
+            return isEmbedded(node)
+                    ? Optional.empty()
+                    : Optional.of(
+                            hasBadCredentials
+                                    ? NodeAddress.ENCODING_HINT
+                                    : "write redis://HOST:PORT or rediss://HOST:PORT");
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.KeyMovement;
+import dev.clockwise.Method;
+import dev.clockwise.Movement;
+import dev.clockwise.Placement;
+import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.difference.TrialKeys;
+import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key movement between two topologies. Lets other subcommands reuse the analysis and output of {@code plan}.
+ * Immutable.
+ */
+public final class ChangePlan {
+
+    private final PlanReport report;
+
+    private ChangePlan(PlanReport report) {
+        this.report = report;
+    }
+
+    /** Computes the plan without contacting any node. */
+    public static ChangePlan of(NamedTopology before, NamedTopology after, Terminal terminal) {
+        return of(before, after, (movement, version) -> StaleValues.NONE, terminal);
+    }
+
+    /** Computes the plan for a move that is replicated before or after the change, without contacting any node. */
+    public static ChangePlan ofReplication(NamedTopology before, NamedTopology after, Terminal terminal) {
+        CopyChange.ReplicationFactors copies = new CopyChange.ReplicationFactors(
+                before.revision().storedReplicas(), after.topology().replicas(), true);
+        return of(before, after, copies, (movement, version) -> StaleValues.NONE, terminal);
+    }
+
+    /** Computes the plan and checks the target nodes for stale values. */
+    public static ChangePlan of(
+            NamedTopology before,
+            NamedTopology after,
+            BiFunction<Movement, Long, StaleValues> staleValueCheck,
+            Terminal terminal) {
+        return of(
+                before,
+                after,
+                CopyChange.ReplicationFactors.of(before.revision(), after.revision()),
+                staleValueCheck,
+                terminal);
+    }
+
+    private static ChangePlan of(
+            NamedTopology before,
+            NamedTopology after,
+            CopyChange.ReplicationFactors copies,
+            BiFunction<Movement, Long, StaleValues> staleValueCheck,
+            Terminal terminal) {
+        return BusyIndicator.run(terminal, "computing the movement", () -> {
+            Movement movement = movement(Placement.of(before.topology()), Placement.of(after.topology()));
+            PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
+            return new ChangePlan(analysis.report(
+                    before,
+                    after,
+                    copies,
+                    staleValueCheck.apply(movement, before.revision().version())));
+        });
+    }
+
+    private static Movement movement(Placement before, Placement after) {
+        if (Movement.bestMethod(before, after) != Method.COUNTED) {
+            return Movement.of(before, after);
+        }
+        KeyMovement sample = Movement.counting(before, after);
+        TrialKeys.plain().keys().forEach(sample::add);
+        return sample.movement();
+    }
+
+    /** Returns a warning about the change, or null if there is none. */
+    public @Nullable String warning() {
+        return report.warning();
+    }
+
+    /** Returns the keys that target nodes already store before they own them. */
+    public StaleValues staleValues() {
+        return report.staleValues();
+    }
+
+    /** Returns a few lines that summarize the changes and the share of keys moved. */
+    public List<String> summary() {
+        List<String> lines = new ArrayList<>(report.changes().sentences());
+        lines.add(
+                report.flows().isEmpty()
+                        ? "no key changed owner"
+                        : Formatting.percent(report.moved().share()) + " of keys changed owner (" + report.method()
+                                + ")");
+        return lines;
+    }
+
+    /** Prints the same text as {@code clockwise plan}. */
+    public void print(Terminal terminal) {
+        new PlanText(report, terminal).print();
+    }
+
+    /** Prints only the differences between the two topologies. */
+    public void printChanges(Terminal terminal) {
+        new PlanText(report, terminal).printChanges();
+    }
+
+    /** Returns whether any key changes owner. */
+    public boolean changesOwners() {
+        return !report.flows().isEmpty();
+    }
+
+    /** Returns whether any copy of a key is created or dropped. */
+    public boolean changesCopies() {
+        return report.changesCopies();
+    }
+
+    /** Writes the fields of {@code plan --json} into the current JSON object. */
+    public void write(Json json) {
+        new PlanJson(report, json).writeFields();
+    }
+}

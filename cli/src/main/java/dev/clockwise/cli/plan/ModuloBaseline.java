@@ -1,0 +1,75 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Position;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.Partition;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Counts how many keys would move if the same nodes used modulo hashing, as a baseline for a plan. Not thread-safe. */
+final class ModuloBaseline {
+
+    /** The modulo placement of one topology. */
+    private static final class ModuloTable {
+        private final Partition cells;
+        /** The owner index of each cell. A node id has the same index before and after the change. */
+        private final int[] owners;
+
+        ModuloTable(ModuloRule rule, Topology topology, Map<String, Integer> indexById) {
+            cells = (Partition) rule.place(topology).ownership();
+            owners = new int[cells.cells()];
+            for (int cell = 0; cell < owners.length; cell++) {
+                owners[cell] = indexById.computeIfAbsent(cells.owner(cell).id(), id -> indexById.size());
+            }
+        }
+    }
+
+    private final PositionHash keyHash;
+    private final boolean fitsInLong;
+    private final ModuloTable before;
+    private final ModuloTable after;
+    private long moved;
+
+    private ModuloBaseline(ModuloRule rule, Topology before, Topology after) {
+        this.keyHash = rule.keyHash();
+        this.fitsInLong = keyHash.space().isNarrow();
+        Map<String, Integer> indexById = new HashMap<>();
+        this.before = new ModuloTable(rule, before, indexById);
+        this.after = new ModuloTable(rule, after, indexById);
+    }
+
+    /** Creates an empty counter, or returns null if modulo cannot represent the weights. */
+    static @Nullable ModuloBaseline of(Placement before, Placement after) {
+        ModuloRule rule = new ModuloRule(after.keyHash());
+        boolean supported = rule.canPlace(before.topology()) && rule.canPlace(after.topology());
+        return supported ? new ModuloBaseline(rule, before.topology(), after.topology()) : null;
+    }
+
+    /** Counts the key in the given byte range. */
+    void add(byte[] bytes, int offset, int length) {
+        if (fitsInLong) {
+            long position = keyHash.positionAsLong(bytes, offset, length);
+            add(before.cells.cellAt(position), after.cells.cellAt(position));
+        } else {
+            Position position = keyHash.position(bytes, offset, length);
+            add(before.cells.cellAt(position), after.cells.cellAt(position));
+        }
+    }
+
+    private void add(int cellBefore, int cellAfter) {
+        moved += before.owners[cellBefore] == after.owners[cellAfter] ? 0 : 1;
+    }
+
+    /** Adds the count of another counter to this one. */
+    void merge(ModuloBaseline other) {
+        moved += other.moved;
+    }
+
+    long moved() {
+        return moved;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.Flow;
+import dev.clockwise.KeyMovement;
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.cli.files.AtomicOutputFile;
+import dev.clockwise.cli.keys.KeyBatch;
+import dev.clockwise.cli.keys.KeyReader;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.TsvEscaping;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many of the user's keys a topology change moves, by source and target node.
+ *
+ * @param movement the movement counted on these keys
+ * @param modulo how many would move with modulo hashing over the same nodes; null if modulo cannot represent the
+ *     weights
+ * @param keys the total number of keys
+ * @param examples the first few moved keys, formatted as {@code key (from → to)}
+ */
+record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<String> examples) {
+
+    private static final int MAX_EXAMPLES = 5;
+
+    /**
+     * Counts the keys in a file. If {@code movedKeysFile} is not null, writes the moved keys to it, using a single
+     * thread to preserve input order.
+     */
+    static MovedKeyCounts of(
+            KeySource source,
+            @Nullable AtomicOutputFile movedKeysFile,
+            Terminal terminal,
+            Placement before,
+            Placement after) {
+        TsvEscaping escaping = TsvEscaping.of(
+                source.raw(), movedKeysFile != null && movedKeysFile.isDevice() && terminal.stdoutIsTty());
+        Counter counter = new Counter(before, after, movedKeysFile, escaping);
+        KeyReader.count(source, terminal, movedKeysFile == null ? KeyReader.defaultThreads() : 1, counter);
+        return counter.counts();
+    }
+
+    /** A moved key with its input block number, which restores input order when threads are merged. */
+    private record Example(long block, String text) {}
+
+    private static final class Counter implements KeyReader.Counter<Counter> {
+        private final Placement before;
+        private final Placement after;
+        private final KeyMovement keys;
+        private final @Nullable ModuloBaseline modulo;
+        private final List<Example> examples = new ArrayList<>();
+        private final @Nullable AtomicOutputFile movedKeysFile;
+        private final TsvEscaping escaping;
+        private final IdentityHashMap<Node, String> escapedIds = new IdentityHashMap<>();
+        private final Node[] from = new Node[KeyBatch.MAX_KEYS];
+        private final Node[] to = new Node[KeyBatch.MAX_KEYS];
+
+        Counter(Placement before, Placement after, @Nullable AtomicOutputFile movedKeysFile, TsvEscaping escaping) {
+            this.escaping = escaping;
+            this.before = before;
+            this.after = after;
+            this.movedKeysFile = movedKeysFile;
+            this.keys = Movement.counting(before, after);
+            this.modulo = ModuloBaseline.of(before, after);
+        }
+
+        @Override
+        public Counter emptyCopy() {
+            return new Counter(before, after, movedKeysFile, escaping);
+        }
+
+        MovedKeyCounts counts() {
+            return new MovedKeyCounts(
+                    keys.movement(),
+                    modulo == null ? null : modulo.moved(),
+                    keys.keys(),
+                    examples.stream().map(Example::text).toList());
+        }
+
+        @Override
+        public void merge(Counter other) {
+            keys.addAll(other.keys);
+            if (modulo != null && other.modulo != null) {
+                modulo.merge(other.modulo);
+            }
+            examples.addAll(other.examples);
+            examples.sort(Comparator.comparingLong(
+                    Example::block)); // the sort is stable, preserving the order within a block
+            examples.subList(Math.min(MAX_EXAMPLES, examples.size()), examples.size())
+                    .clear();
+        }
+
+        /** Does all lookups before counting so that their cache misses overlap. */
+        @Override
+        public void acceptBatch(KeyBatch batch) {
+            byte[] bytes = batch.bytes();
+            for (int i = 0; i < batch.count(); i++) {
+                from[i] = before.owner(bytes, batch.offset(i), batch.length(i));
+            }
+            for (int i = 0; i < batch.count(); i++) {
+                to[i] = after.owner(bytes, batch.offset(i), batch.length(i));
+            }
+            for (int i = 0; modulo != null && i < batch.count(); i++) {
+                modulo.add(bytes, batch.offset(i), batch.length(i));
+            }
+            for (int i = 0; i < batch.count(); i++) {
+                if (keys.add(from[i], to[i]) && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
+                    recordMovedKey(batch, i);
+                }
+            }
+        }
+
+        private void recordMovedKey(KeyBatch batch, int index) {
+            byte[] bytes = batch.bytes();
+            int offset = batch.offset(index);
+            int length = batch.length(index);
+            if (examples.size() < MAX_EXAMPLES) {
+                String key = Formatting.truncate(Formatting.key(bytes, offset, length), 60);
+                examples.add(new Example(
+                        batch.blockNumber(),
+                        key + " (" + Formatting.id(from[index]) + " → " + Formatting.id(to[index]) + ")"));
+            }
+            if (movedKeysFile != null) {
+                movedKeysFile.write(escaping.escapeKey(bytes, offset, length));
+                movedKeysFile.write("\t" + escapedId(from[index]) + "\t" + escapedId(to[index]) + "\n");
+            }
+        }
+
+        private String escapedId(Node owner) {
+            return escapedIds.computeIfAbsent(
+                    owner, node -> node.isNone() ? Formatting.id(node) : TsvEscaping.escapeId(node.id()));
+        }
+    }
+
+    /** Returns the number of moved keys for each {@link #pair} of nodes. */
+    Map<List<String>, Long> byPair() {
+        Map<List<String>, Long> counts = new HashMap<>();
+        for (Flow flow : movement.flows()) {
+            counts.put(pair(flow), count(flow));
+        }
+        return counts;
+    }
+
+    /** Returns the source and target ids of a flow. */
+    static List<String> pair(Flow flow) {
+        return List.of(flow.from().id(), flow.to().id());
+    }
+
+    /** Returns the number of keys that change owner. */
+    long moved() {
+        return movement.flows().stream().mapToLong(MovedKeyCounts::count).sum();
+    }
+
+    /** Returns the number of keys that move between unchanged nodes. */
+    long needless() {
+        return movement.needlessFlows().stream()
+                .mapToLong(MovedKeyCounts::count)
+                .sum();
+    }
+
+    private static long count(Flow flow) {
+        return flow.share().numerator().longValueExact();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.clockwise.cli.up;
+
+import dev.clockwise.Topology;
+import dev.clockwise.cli.terminal.Styled;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.resp.Value;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * The demo client for {@code up --traffic}. Repeatedly reads and writes 1,000 keys through the router and verifies the
+ * values. Prints totals every ten rounds, and after any round with a failure or topology change.
+ */
+final class DemoTraffic implements AutoCloseable {
+
+    private static final int KEY_COUNT = 1000;
+    private static final int REPORT_INTERVAL_ROUNDS = 10;
+    private static final long PAUSE_NANOS = 200_000;
+
+    /** Effectively unlimited, because the router enforces its own timeouts. */
+    static final Duration TIMEOUT = Duration.ofDays(1);
+
+    private final Terminal terminal;
+    private final Supplier<Revision> currentRevision;
+    private final BlockingNodeClient client;
+    private volatile boolean closed;
+
+    /** For each key, the last round whose write was acknowledged, or 0 if none was. */
+    private final long[] lastAcknowledgedRound = new long[KEY_COUNT];
+
+    private long reads;
+    private long misses;
+    private long staleReads;
+    private long errors;
+
+    /** Starts the traffic on a background thread. No other thread may write to standard output afterward. */
+    DemoTraffic(InetSocketAddress router, Supplier<Revision> currentRevision, Terminal terminal) {
+        this.terminal = terminal;
+        this.currentRevision = currentRevision;
+        client = BlockingNodeClient.open(router, TIMEOUT);
+        new Thread(this::run, "clockwise-traffic").start();
+    }
+
+    private void run() {
+        try {
+            runRound(1);
+            Topology reported = null;
+            String reportedSync = "";
+            for (long round = 2; ; round++) {
+                Topology topology = currentRevision.get().topology();
+                long failuresBefore = misses + staleReads + errors;
+                runRound(round);
+                Revision current = currentRevision.get();
+                String sync = describeSync(current);
+                boolean changed = reported == null
+                        || !topology.equals(reported)
+                        || !sync.equals(reportedSync)
+                        || misses + staleReads + errors > failuresBefore;
+                if (topology.equals(current.topology()) && (changed || round % REPORT_INTERVAL_ROUNDS == 0)) {
+                    report(topology, sync);
+                    reported = topology;
+                    reportedSync = sync;
+                }
+            }
+        } catch (MoveException e) {
+            if (!closed) {
+                terminal.warn("the demo traffic stopped: " + e.getMessage());
+            }
+        }
+    }
+
+    private void runRound(long round) {
+        for (int key = 0; key < KEY_COUNT; key++) {
+            if (lastAcknowledgedRound[key] > 0) {
+                read(key);
+            }
+            if (client.send("SET", keyName(key), round, "EX", 86_400) instanceof Value.Text) {
+                lastAcknowledgedRound[key] = round;
+            } else {
+                errors++;
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private void read(int key) {
+        reads++;
+        Value reply = client.send("GET", keyName(key));
+        if (reply instanceof Value.Nothing) {
+            misses++;
+        } else if (reply instanceof Value.Error) {
+            errors++;
+        } else {
+            String value = reply.toString();
+            // A newer value is also valid, because a write that returned an error may still have been applied.
+            staleReads += value.matches("[0-9]{1,18}") && Long.parseLong(value) >= lastAcknowledgedRound[key] ? 0 : 1;
+        }
+    }
+
+    private static String keyName(int key) {
+        return "clockwise-traffic:" + key;
+    }
+
+    /** Describes how many nodes are in sync, or returns an empty string without replication. */
+    private static String describeSync(Revision revision) {
+        return revision.replication()
+                .map(replication -> " ("
+                        + (replication.members().size()
+                                - replication.notInSync().size()) + " in sync)")
+                .orElse("");
+    }
+
+    private void report(Topology topology, String sync) {
+        String missed = Formatting.plural(misses, "miss", "misses");
+        terminal.printIgnoringBrokenPipe(() -> terminal.println(
+                "traffic on " + Formatting.plural(topology.nodes().size(), "node") + sync + ", epoch "
+                        + topology.epoch() + ": " + Formatting.plural(reads, "read") + " so far, ",
+                misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
+                ", " + Formatting.plural(staleReads, "stale value") + ", " + Formatting.plural(errors, "error")));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        client.close();
+    }
+}

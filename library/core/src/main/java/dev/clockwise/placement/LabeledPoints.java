@@ -1,0 +1,124 @@
+package dev.clockwise.placement;
+
+import dev.clockwise.Node;
+import dev.clockwise.Position;
+import dev.clockwise.RefusedNodeException;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.PositionHash;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * A point rule that generates a node's ring points by hashing numbered labels. Each digest yields one or more points.
+ *
+ * @param hash maps a label to its first point
+ * @param perLabel the number of points taken from consecutive slices of one digest
+ * @param label the label template
+ * @param points the number of points per unit of weight, or per node on average, depending on {@code count}
+ * @param count converts weights to point counts
+ */
+record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int points, PointCount count)
+        implements PointRule {
+
+    /** The number of labels written before they are hashed. */
+    private static final int LABEL_BATCH_SIZE = 16;
+
+    private static final LabelTemplate NATIVE_LABEL = LabelTemplate.parse("{id}{i:le32}");
+
+    LabeledPoints {
+        RingRule.requireCount("points", points);
+        int maxPerLabel = (hash.function().digestBytes() - hash.cut().offset())
+                / hash.cut().bytes();
+        if (perLabel < 1 || perLabel > maxPerLabel) {
+            throw new IllegalArgumentException("pointsPerLabel must be from 1 to " + maxPerLabel + ", the number of "
+                    + hash.cut().bytes() + "-byte cuts in a digest of " + hash.function() + " (was " + perLabel + ")");
+        }
+        if (!label.isNumbered() && points > perLabel) {
+            throw new IllegalArgumentException(
+                    "points must be at most pointsPerLabel (" + perLabel + ") if the label \"" + label
+                            + "\" has no {i}, or a node's points would coincide (was " + points + ")");
+        }
+    }
+
+    /** Returns the native ring's point rule with the given hash. */
+    static LabeledPoints of(PositionHash hash) {
+        return new LabeledPoints(hash, 1, NATIVE_LABEL, RingRule.DEFAULT_POINTS, WeightCount.PER_WEIGHT);
+    }
+
+    /** Returns a copy that uses the key hash's space and signedness. */
+    LabeledPoints inSpaceOf(PositionHash keys) {
+        PositionHash adjusted = PositionHash.of(hash.function(), hash.cut(), keys.space());
+        return new LabeledPoints(adjusted.withSigned(keys.isSigned()), perLabel, label, points, count);
+    }
+
+    /** Returns the text used in fingerprints. The default count is omitted to keep existing fingerprints stable. */
+    @Override
+    public String canonical() {
+        return "points=" + points + " label=" + label + " hash=" + hash + " per-label=" + perLabel
+                + (count == WeightCount.PER_WEIGHT ? "" : " count=" + count);
+    }
+
+    @Override
+    public Maker maker(Topology topology) {
+        List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
+        BigDecimal totalWeight = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        return new LabelPointGenerator(
+                label.speller(topology), new PointCount.Totals(points, perLabel, totalWeight, active.size()));
+    }
+
+    private final class LabelPointGenerator implements Maker {
+        private final LabelTemplate.Speller speller;
+        private final PointCount.Totals totals;
+        private final Map<BigDecimal, Long> counts = new HashMap<>();
+
+        LabelPointGenerator(LabelTemplate.Speller speller, PointCount.Totals totals) {
+            this.speller = speller;
+            this.totals = totals;
+        }
+
+        @Override
+        public long count(Node node) {
+            long points = counts.computeIfAbsent(node.weight(), weight -> count.of(totals, weight));
+            if (label.canRejectNode()) {
+                LabelWriter unused = speller.writer(node, 1); // throws if the node lacks a required attribute
+            }
+            if (points > perLabel && !label.isNumbered()) {
+                throw new RefusedNodeException(
+                        node,
+                        RefusedNodeException.WEIGHT,
+                        "node " + node.quotedId() + " would have " + points
+                                + " points at the same position, because the label \"" + label
+                                + "\" has no {i}: number the labels, or lower its weight; nothing was built");
+            }
+            return points;
+        }
+
+        @Override
+        public void make(Node node, int points, Consumer<Position> consumer) {
+            LabelWriter writer = speller.writer(node, LABEL_BATCH_SIZE);
+            int labels = (points + perLabel - 1) / perLabel;
+            int[] lengths = new int[LABEL_BATCH_SIZE];
+            for (int from = 0; from < labels; from += LABEL_BATCH_SIZE) {
+                int to = Math.min(labels, from + LABEL_BATCH_SIZE);
+                for (int i = from; i < to; i++) {
+                    lengths[i - from] = writer.write(i, i - from);
+                }
+                for (int i = from; i < to; i++) {
+                    int done = i * perLabel;
+                    int cuts = Math.min(perLabel, points - done);
+                    int start = writer.start(i - from);
+                    hash.positions(writer.bytes(), start, lengths[i - from], cuts, consumer);
+                }
+            }
+        }
+
+        @Override
+        public String name(Node node, int index) {
+            String text = speller.display(node, index / perLabel);
+            return perLabel == 1 ? text : text + " cut " + index % perLabel;
+        }
+    }
+}

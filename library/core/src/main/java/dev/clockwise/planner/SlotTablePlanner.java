@@ -1,0 +1,59 @@
+package dev.clockwise.planner;
+
+import dev.clockwise.Node;
+import dev.clockwise.Position;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.SlotTableRule;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Plans slot tables. Each active node and each zone gets its ideal number of slots, rounded down or up, while moving as
+ * few slots as possible. No slots move between unchanged nodes if they have equal weights and no zones; otherwise
+ * rounding may shift one slot per node. An unbalanced table is rebalanced.
+ *
+ * <p>An unclaimed slot counts toward its fallback owner, so the plan matches what {@code Movement} reports. Without
+ * replication, each source gives contiguous runs to the targets in proportion to their deficits (within two slots),
+ * which keeps documents short. With replication, a removed node's slots first go to nodes that already have a replica,
+ * then slots go to their highest-ranked node, and only the rest is distributed proportionally. This keeps replicas as
+ * balanced as with rendezvous hashing.
+ *
+ * <p>O(slots log nodes) without replication, otherwise O(slots × nodes). Immutable and thread-safe.
+ */
+final class SlotTablePlanner implements Planner {
+
+    private final SlotTableRule rule;
+
+    SlotTablePlanner(SlotTableRule rule) {
+        this.rule = rule;
+    }
+
+    @Override
+    public Topology plan(Topology before, Topology wanted) {
+        requireRule("before", before);
+        requireRule("wanted", wanted);
+        Topology unassigned = withPoints(wanted, Map.of());
+        rule.check(before);
+        rule.check(unassigned);
+        boolean hasActiveNode = unassigned.nodes().stream().anyMatch(Node::isActive);
+        return hasActiveNode ? withPoints(wanted, new SlotPlan(before, unassigned, rule.slots()).points()) : unassigned;
+    }
+
+    private void requireRule(String argumentName, Topology topology) {
+        if (!topology.rule().equals(rule)) {
+            throw new IllegalArgumentException(
+                    "the topology \"" + argumentName + "\" must use the rule " + rule + " (was " + topology.rule()
+                            + "): plan between tables with the same rule, or start from a topology without nodes");
+        }
+    }
+
+    /** Returns a copy in which each node has the points mapped to its id, or none. */
+    private static Topology withPoints(Topology topology, Map<String, List<Position>> points) {
+        List<Node> nodes = topology.nodes().stream()
+                .map(node -> node.withPoints(points.getOrDefault(node.id(), List.of())))
+                .toList();
+        return Topology.of(topology.rule(), nodes)
+                .withReplicas(topology.replicas())
+                .withEpoch(topology.epoch());
+    }
+}

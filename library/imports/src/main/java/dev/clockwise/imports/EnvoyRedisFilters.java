@@ -1,0 +1,207 @@
+package dev.clockwise.imports;
+
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.document.Value.Sequence;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@code redis_proxy} filters in an Envoy configuration, which determine how a cluster's keys are hashed. */
+final class EnvoyRedisFilters {
+
+    private static final String FILTER = "envoy.filters.network.redis_proxy";
+
+    /**
+     * A route or mirror that sends commands to a cluster.
+     *
+     * @param hasOtherClusters whether the filter routes other key prefixes to other clusters
+     */
+    private record ClusterUse(Place place, Mapping filter, Mapping route, boolean hasOtherClusters) {}
+
+    private final Map<String, List<ClusterUse>> uses = new HashMap<>();
+
+    /** The locations at which other filters reference each cluster. */
+    private final Map<String, Place> otherUses = new HashMap<>();
+
+    private final boolean usesLds;
+
+    EnvoyRedisFilters(Value root) {
+        visit(root);
+        usesLds = root instanceof Mapping top
+                && ConfigFields.mapping(ConfigFields.mapping(top, "dynamic_resources"), "lds_config") != null;
+    }
+
+    private void visit(Value value) {
+        if (value instanceof Sequence list) {
+            list.items().forEach(this::visit);
+        } else if (value instanceof Mapping mapping) {
+            if (isFilter(mapping)) {
+                addFilter(mapping);
+                return;
+            }
+            if (mapping.find("cluster") instanceof Scalar name
+                    && mapping.find("id") == null) { // skips the bootstrap "node" section, which has an id
+                otherUses.putIfAbsent(name.text(), name.place());
+            }
+            mapping.fields().values().forEach(field -> visit(field.value()));
+        }
+    }
+
+    /** Recognizes the filter by its fields, because its name and type vary between Envoy versions. */
+    private static boolean isFilter(Mapping mapping) {
+        return ConfigFields.find(mapping, "prefix_routes") != null
+                || (mapping.find("settings") instanceof Mapping settings
+                        && ConfigFields.find(settings, "op_timeout") != null);
+    }
+
+    private void addFilter(Mapping filter) {
+        Mapping prefixes = ConfigFields.mapping(filter, "prefix_routes");
+        List<Mapping> routes = new ArrayList<>();
+        ConfigFields.items(prefixes, "routes").forEach(route -> routes.add(route.mapping("a route")));
+        Stream.of(ConfigFields.mapping(prefixes, "catch_all_route"), prefixes, filter)
+                .filter(route -> cluster(route) != null)
+                .forEach(routes::add);
+        boolean hasOtherClusters = routes.stream()
+                        .map(EnvoyRedisFilters::cluster)
+                        .filter(Objects::nonNull)
+                        .map(Word::text)
+                        .distinct()
+                        .count()
+                > 1;
+        for (Mapping route : routes) {
+            List<Mapping> targets = new ArrayList<>(List.of(route));
+            ConfigFields.items(route, "request_mirror_policy")
+                    .forEach(mirror -> targets.add(mirror.mapping("a mirror")));
+            Optional.ofNullable(ConfigFields.mapping(route, "read_command_policy"))
+                    .ifPresent(targets::add);
+            for (Mapping target : targets) {
+                Word cluster = cluster(target);
+                if (cluster != null) {
+                    uses.computeIfAbsent(cluster.text(), unused -> new ArrayList<>())
+                            .add(new ClusterUse(cluster.place(), filter, route, hasOtherClusters));
+                }
+            }
+        }
+    }
+
+    private static @Nullable Word cluster(@Nullable Mapping route) {
+        Word cluster = ConfigFields.word(route, "cluster");
+        return cluster == null ? ConfigFields.word(route, "catch_all_cluster") : cluster;
+    }
+
+    /**
+     * Returns whether the cluster is behind a Redis filter and, if so, applies that filter's settings and warnings to
+     * the pool.
+     */
+    boolean applyTo(Pool pool, Mapping cluster) {
+        List<ClusterUse> clusterUses = uses.getOrDefault(pool.name(), List.of());
+        Place otherUse = otherUses.get(pool.name());
+        if (clusterUses.isEmpty() && (otherUse != null || !looksLikeRedis(cluster))) {
+            if (otherUse == null && usesLds) {
+                pool.warn(
+                        pool.place(),
+                        "the listeners come from a management server, so HTTP hashing is assumed, but"
+                                + " redis_proxy hashes keys differently: import /config_dump from Envoy's admin interface");
+            }
+            return false;
+        }
+        if (clusterUses.isEmpty()) {
+            pool.warn(
+                    pool.place(),
+                    "the cluster looks like Redis, but no listener in this file uses it: assuming"
+                            + " redis_proxy without enable_hashtagging; import it together with its listener");
+        } else if (otherUse != null) {
+            pool.warn(
+                    otherUse,
+                    "another filter also uses this cluster and hashes differently: the topology follows"
+                            + " redis_proxy");
+        }
+        clusterUses.forEach(use -> report(pool, use, clusterUses.get(0)));
+        readConnection(pool, cluster);
+        return true;
+    }
+
+    private static boolean looksLikeRedis(Mapping cluster) {
+        return options(cluster) != null
+                || mentions(ConfigFields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
+                || mentions(ConfigFields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
+                || mentions(ConfigFields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
+    }
+
+    private static @Nullable Mapping options(Mapping cluster) {
+        return ConfigFields.mapping(ConfigFields.mapping(cluster, "typed_extension_protocol_options"), FILTER);
+    }
+
+    private static boolean mentions(@Nullable Value value, Predicate<String> predicate) {
+        if (value instanceof Mapping mapping) {
+            return mapping.fields().values().stream().anyMatch(field -> mentions(field.value(), predicate));
+        }
+        if (value instanceof Sequence list) {
+            return list.items().stream().anyMatch(item -> mentions(item, predicate));
+        }
+        return value instanceof Scalar scalar && predicate.test(scalar.text());
+    }
+
+    private static boolean hasTags(ClusterUse use) {
+        return ConfigFields.isTrue(ConfigFields.mapping(use.filter, "settings"), "enable_hashtagging");
+    }
+
+    private static void report(Pool pool, ClusterUse use, ClusterUse first) {
+        if (hasTags(use) != hasTags(first)) {
+            pool.warn(
+                    use.place,
+                    "enable_hashtagging of this filter was left out: the topology follows the filter in line "
+                            + first.filter.place().line());
+        } else if (hasTags(use)) {
+            pool.setParameter("hashTagging", use.place, "yes");
+        }
+        if (use.hasOtherClusters) {
+            pool.warn(use.place, "prefix_routes were left out: they send some keys to other clusters");
+        }
+        Word prefix = ConfigFields.word(use.route, "prefix");
+        if (prefix != null && ConfigFields.isTrue(use.route, "remove_prefix")) {
+            pool.warn(
+                    prefix.place(),
+                    "remove_prefix was left out: Envoy hashes a key without " + Formatting.quoted(prefix.text()));
+        }
+        warnIfPresent(pool, use.route, "key_formatter", "Envoy hashes the reformatted key");
+        warnIfPresent(pool, use.route, "read_command_policy", "reads and writes go to different clusters");
+        if (ConfigFields.isTrue(ConfigFields.mapping(use.filter, "settings"), "enable_redirection")) {
+            warnIfPresent(
+                    pool,
+                    ConfigFields.mapping(use.filter, "settings"),
+                    "enable_redirection",
+                    "if the servers form a Redis Cluster, its slots determine the owners");
+        }
+    }
+
+    private static void warnIfPresent(Pool pool, @Nullable Mapping mapping, String field, String effect) {
+        Value value = mapping == null ? null : ConfigFields.find(mapping, field);
+        if (value != null) {
+            pool.warn(value.place(), field + " was left out: " + effect);
+        }
+    }
+
+    private static void readConnection(Pool pool, Mapping cluster) {
+        if (mentions(
+                ConfigFields.find(cluster, "transport_socket"),
+                text -> text.endsWith("tls") || text.endsWith("TlsContext"))) {
+            pool.mapAddresses(server -> "rediss://" + server);
+        }
+        warnIfPresent(
+                pool,
+                options(cluster),
+                "auth_password",
+                "it is secret; for clockwise up, put it into the address of each node");
+    }
+}

@@ -1,0 +1,157 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routers connected to the nodes of a topology. They are discovered from connection names, so no registry is
+ * needed.
+ *
+ * @param entries the routers, sorted by name
+ * @param respondingNodes the number of nodes that returned their client list
+ * @param problems one error message for each node that did not
+ */
+public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, List<String> problems) {
+
+    /**
+     * A router's topology relative to a given revision. If its connections disagree, the constant declared later wins.
+     */
+    public enum State {
+        /** The router does not report its topology. */
+        UNTOLD,
+        /** The router serves this version. */
+        CURRENT,
+        /** The router serves a newer version. */
+        AHEAD,
+        /** The router serves an older version. */
+        BEHIND,
+        /** The router is switching to another version. */
+        CHANGING,
+        /** The router has the same version but a different placement, so it follows a different document. */
+        DIFFERENT
+    }
+
+    /**
+     * One connected router.
+     *
+     * @param name its connection name
+     * @param host its address as seen by a node
+     * @param since when its oldest connection was opened
+     * @param nodes the number of nodes it is connected to
+     * @param version the lowest topology version it reports, or null if it reports none
+     * @param state its topology relative to the given revision
+     * @param canPublish whether it may publish a topology; null if unknown
+     * @param supportsReplication whether it can serve a replicated topology; null if unknown
+     */
+    public record RouterEntry(
+            String name,
+            String host,
+            Instant since,
+            int nodes,
+            @Nullable Long version,
+            State state,
+            @Nullable Boolean canPublish,
+            @Nullable Boolean supportsReplication) {
+        private RouterEntry merge(RouterEntry other, int nodeCount) {
+            Long lowest = Stream.of(version, other.version)
+                    .filter(Objects::nonNull)
+                    .min(Long::compare)
+                    .orElse(null);
+            return new RouterEntry(
+                    name,
+                    host,
+                    since.isBefore(other.since) ? since : other.since,
+                    nodeCount,
+                    lowest,
+                    state.compareTo(other.state) > 0 ? state : other.state,
+                    canPublish == null ? other.canPublish : canPublish,
+                    supportsReplication == null ? other.supportsReplication : supportsReplication);
+        }
+    }
+
+    /**
+     * Queries all nodes, including drained ones. Read-only.
+     *
+     * @param options customizes the connection options
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public static ConnectedRouters query(Revision revision, UnaryOperator<NodeOptions> options) {
+        List<Node> allNodes = revision.topology().nodes();
+        Map<String, RouterEntry> routers = new ConcurrentHashMap<>();
+        Map<Node, String> problems = new ConcurrentHashMap<>();
+        try (NodeClientFactory nodes = NodeClientFactory.open(allNodes, revision.version(), options)) {
+            BlockingNodeClient.forEachConcurrently(allNodes, node -> {
+                try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                    parse(client.clients(), node, revision)
+                            .forEach((name, router) ->
+                                    routers.merge(name, router, (a, b) -> a.merge(b, a.nodes() + 1)));
+                } catch (MoveException e) {
+                    problems.put(node, String.valueOf(e.getMessage()));
+                }
+            });
+        }
+        return new ConnectedRouters(
+                List.copyOf(new TreeMap<>(routers).values()),
+                allNodes.size() - problems.size(),
+                problems.values().stream().sorted().toList());
+    }
+
+    /** Returns the routers in one node's {@code CLIENT LIST} reply, by name. */
+    public static Map<String, RouterEntry> parse(List<ClientEntry> clients, Node node, Revision revision) {
+        // For a router without a presence record, use the highest version in its connection names.
+        Map<String, Presence> byRouter = new HashMap<>();
+        Presence.parseAll(clients).forEach(presence -> byRouter.put(presence.router(), presence));
+        Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+        String role = Presence.roleOf(revision.topology(), node);
+        Map<String, RouterEntry> routers = new HashMap<>();
+        for (ClientEntry client : clients) {
+            for (Presence parsed : Presence.parseAll(List.of(client))) {
+                Presence presence = parsed.role().equals(Presence.UNREPORTED)
+                        ? byRouter.getOrDefault(parsed.router(), parsed)
+                        : parsed;
+                State state = state(presence, revision.version(), role);
+                Instant since = now.minusSeconds(client.number("age"));
+                RouterEntry router = new RouterEntry(
+                        presence.router(),
+                        client.address().replaceFirst(":\\d+$", ""),
+                        since,
+                        1,
+                        state == State.UNTOLD ? null : presence.version(),
+                        state,
+                        presence.canPublish(),
+                        presence.role().equals(Presence.UNREPORTED) ? null : presence.supportsReplication());
+                routers.merge(presence.router(), router, (a, b) -> a.merge(b, 1));
+            }
+        }
+        return routers;
+    }
+
+    private static State state(Presence presence, long version, String role) {
+        boolean hasNoRecord = presence.role().equals(Presence.UNREPORTED);
+        if (hasNoRecord && presence.version() == 0) {
+            return State.UNTOLD;
+        }
+        if (presence.role().equals(Presence.CHANGING)) {
+            return State.CHANGING;
+        }
+        if (presence.version() != version) {
+            return presence.version() < version ? State.BEHIND : State.AHEAD;
+        }
+        return hasNoRecord || presence.role().equals(role) ? State.CURRENT : State.DIFFERENT;
+    }
+}

@@ -1,0 +1,177 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.RouterView;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes this router's {@link Presence} on every node, so that an audit does not delete keys based on a different
+ * topology. Uses one idle connection per node. Also passes the other routers' records to
+ * {@link TopologyMismatchDetector}. All state is confined to one event loop.
+ */
+public final class PresenceAnnouncer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PresenceAnnouncer.class);
+
+    /** CLIENT LIST is slow on a node with many clients, so only one node is queried per interval. */
+    private static final int CHECK_INTERVAL_SECONDS = 10;
+
+    /**
+     * How often to recheck write permission on the topology store once it is granted. Until then, the shorter check
+     * interval applies.
+     */
+    private static final int PERMISSION_INTERVAL_SECONDS = 60;
+
+    private static final int POST_HOLD_DELAY_MILLIS = 20;
+
+    private final TopologyMismatchDetector mismatchDetector;
+    private long ticks;
+    private boolean inHold;
+    private @Nullable Boolean canPublish;
+    private final RouterView router;
+    private final long rerouteTtlMillis;
+    private final Map<Node, Announcement> announcements = new HashMap<>();
+
+    /** The latest known revision, which the router may not be serving yet. */
+    private Revision latest;
+
+    private volatile @Nullable Future<?> timer;
+
+    private record Announcement(AsyncNodeClient client, String name) {}
+
+    /** Creates an announcer, which is inactive until {@link #start} is called. */
+    public PresenceAnnouncer(Fleet fleet, Duration rerouteTtl) {
+        this(fleet, rerouteTtl, LOG::warn);
+    }
+
+    PresenceAnnouncer(Fleet fleet, Duration rerouteTtl, Consumer<String> log) {
+        router = new RouterView(fleet);
+        mismatchDetector = new TopologyMismatchDetector(router.name(), log);
+        rerouteTtlMillis = router.reroutes() ? rerouteTtl.toMillis() : 0;
+        latest = router.revision();
+    }
+
+    /** Starts publishing, and restores broken connections once per second. Call at most once. */
+    public void start() {
+        start(Duration.ofSeconds(1));
+    }
+
+    /** Starts with a custom tick interval, for tests. */
+    void start(Duration tickInterval) {
+        router.watch((next, placement) -> beforeTopologyChange(next), this::afterTopologyChange);
+        router.loop().execute(this::tick);
+        timer = BackgroundTasks.repeat(router.loop(), tickInterval, this::tick);
+    }
+
+    private CompletableFuture<?> beforeTopologyChange(Revision next) {
+        latest = next;
+        return announce().orTimeout(1, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Refreshes the records without delaying requests paused by a move: during the hold, it leaves the refresh to the
+     * next tick, and afterward it waits briefly.
+     */
+    private void afterTopologyChange() {
+        long delay = inHold ? POST_HOLD_DELAY_MILLIS : 0;
+        inHold = router.revision().deadline().isPresent();
+        if (!inHold) {
+            Future<?> unused = router.loop().schedule(this::refresh, delay, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void tick() {
+        refresh();
+        if (ticks % CHECK_INTERVAL_SECONDS == 0 && !announcements.isEmpty()) {
+            Map.Entry<Node, Announcement> next = List.copyOf(announcements.entrySet())
+                    .get(Math.floorMod(ticks / CHECK_INTERVAL_SECONDS, announcements.size()));
+            CompletableFuture<?> unused = next.getValue()
+                    .client()
+                    .clients()
+                    .thenAccept(clients -> mismatchDetector.check(next.getKey(), Presence.parseAll(clients), ticks));
+        }
+        if (ticks % (Objects.equals(canPublish, true) ? PERMISSION_INTERVAL_SECONDS : CHECK_INTERVAL_SECONDS) == 0
+                && !inHold) {
+            CompletionStage<?> unused = router.mayPublish()
+                    .thenAcceptAsync(
+                            allowed -> {
+                                canPublish = allowed;
+                                refresh();
+                            },
+                            router.loop());
+        }
+        ticks++;
+    }
+
+    private void refresh() {
+        CompletableFuture<?> unused = announce(); // failure is safe: without a record, an audit does not remove keys
+    }
+
+    private CompletableFuture<?> announce() {
+        Revision served = router.revision();
+        Topology topology = served.topology();
+        boolean changing = latest.version() > served.version();
+        Set<Node> activeNodes = Stream.concat(
+                        topology.nodes().stream(), changing ? latest.topology().nodes().stream() : Stream.empty())
+                .filter(Node::isActive)
+                .collect(Collectors.toSet());
+        Map.copyOf(announcements).forEach((node, announcement) -> {
+            if (!activeNodes.contains(node) || announcement.client().isBroken()) {
+                announcement.client().close();
+                announcements.remove(node);
+            }
+        });
+        String addresses = Presence.digestAddresses(topology);
+        Set<String> down = router.downNodeIds();
+        List<CompletableFuture<Value>> replies = new ArrayList<>();
+        for (Node node : activeNodes) {
+            String role = changing ? Presence.CHANGING : Presence.roleOf(topology, node);
+            String name = new Presence(
+                            router.name(),
+                            role,
+                            served.version(),
+                            rerouteTtlMillis,
+                            addresses,
+                            canPublish,
+                            !router.reroutes())
+                    .toClientName();
+            Announcement old = announcements.get(node);
+            if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
+                AsyncNodeClient client = old == null ? router.nodes().newClient(node) : old.client();
+                announcements.put(node, new Announcement(client, name));
+                replies.add(client.execute("CLIENT", "SETNAME", name));
+            }
+        }
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Stops refreshing. Call this before closing the fleet, which closes the connections. */
+    @Override
+    public void close() {
+        Future<?> running = timer;
+        if (running != null) {
+            running.cancel(false);
+        }
+    }
+}

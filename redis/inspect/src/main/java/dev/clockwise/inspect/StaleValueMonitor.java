@@ -1,0 +1,120 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Flow;
+import dev.clockwise.Method;
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.client.RouterView;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Scans for {@link StaleValues} just before a router adopts a new topology, and logs any that it finds. Thread-safe.
+ */
+public final class StaleValueMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(StaleValueMonitor.class);
+
+    /** The maximum time for which the scan may delay a topology change. */
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(1);
+
+    private final RouterView router;
+
+    /** The scan for the topology that is about to be adopted. Confined to the event loop. */
+    private @Nullable Change pending;
+
+    private volatile CompletableFuture<StaleValues> latest = CompletableFuture.completedFuture(StaleValues.NONE);
+
+    private record Change(long version, CompletableFuture<StaleValues> search) {}
+
+    private StaleValueMonitor(RouterView router) {
+        this.router = router;
+    }
+
+    /** Starts monitoring a fleet until it is closed. */
+    public static StaleValueMonitor start(Fleet fleet) {
+        StaleValueMonitor monitor = new StaleValueMonitor(new RouterView(fleet));
+        monitor.router.watch(monitor::prepare, monitor::onTopologyAdopted);
+        return monitor;
+    }
+
+    /** Returns the result for the last placement change. */
+    public StaleValues latest() {
+        return latest.getNow(StaleValues.NONE);
+    }
+
+    private CompletableFuture<?> prepare(Revision next, Placement after) {
+        onTopologyAdopted();
+        if (mayHaveSkippedCutover(router.revision(), next)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Placement before = router.placement();
+        CompletableFuture<StaleValues> earlier = latest;
+        CompletableFuture<StaleValues> search = CompletableFuture.supplyAsync(
+                        () -> isSame(before, after) ? earlier.join() : search(before, after),
+                        task -> new Thread(task, "clockwise-old-values").start())
+                .exceptionally(problem -> new StaleValues(
+                        List.of(), active(after).stream().map(Node::id).toList()));
+        pending = new Change(next.version(), search);
+        return search;
+    }
+
+    /**
+     * Returns whether the router may have missed the cutover of a move, whose copied keys would be mistaken for stale
+     * values. Expected cutovers never reach this check. A move uses at least three versions for one epoch.
+     */
+    private static boolean mayHaveSkippedCutover(Revision served, Revision next) {
+        long versions = next.version() - served.version();
+        long epochs = next.topology().epoch() - served.topology().epoch();
+        return served.next().isPresent() ? versions > 1 : versions - epochs >= 2;
+    }
+
+    private void onTopologyAdopted() {
+        if (pending != null && pending.version() == router.revision().version()) {
+            latest = pending.search();
+            pending = null;
+        }
+    }
+
+    private StaleValues search(Placement before, Placement after) {
+        List<Node> targets = Movement.bestMethod(before, after) == Method.COUNTED
+                ? active(after)
+                : Movement.of(before, after).flows().stream()
+                        .map(Flow::to)
+                        .filter(Node::isActive)
+                        .distinct()
+                        .toList();
+        Set<String> rerouted = router.reroutes() ? router.downNodeIds() : Set.of();
+        BooleanSupplier isBeforeAdoption = () -> router.placement().topology().equals(before.topology());
+        StaleValues staleValues = new StaleValues.Search(router.nodes(), before, after, rerouted, isBeforeAdoption)
+                .run(targets, SCAN_TIMEOUT);
+        long epoch = after.topology().epoch();
+        staleValues
+                .found()
+                .forEach(holder -> LOG.warn("topology epoch {}: {}; see docs/audit.md", epoch, holder.describe()));
+        if (!staleValues.unchecked().isEmpty()) {
+            LOG.info(
+                    "topology epoch {}: could not check these nodes for stale values: {}",
+                    epoch,
+                    Formatting.list(staleValues.unchecked(), 5));
+        }
+        return staleValues;
+    }
+
+    private static boolean isSame(Placement before, Placement after) {
+        return before.topology().placementFingerprint().equals(after.topology().placementFingerprint());
+    }
+
+    private static List<Node> active(Placement placement) {
+        return placement.topology().nodes().stream().filter(Node::isActive).toList();
+    }
+}

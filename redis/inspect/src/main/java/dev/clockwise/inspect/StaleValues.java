@@ -1,0 +1,147 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keys that a node already stores before a topology change makes it their owner. After the change, the node would serve
+ * these possibly outdated values. The counts are based on a sample.
+ *
+ * @param found the affected nodes, sorted by id
+ * @param unchecked the ids of nodes that gain keys but could not be sampled
+ */
+public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
+    /** The result with no stale values and no unchecked nodes. */
+    public static final StaleValues NONE = new StaleValues(List.of(), List.of());
+
+    private static final int MAX_SAMPLE_KEYS = 10_000;
+
+    /**
+     * A node that already stores keys it is about to gain.
+     *
+     * @param node the node
+     * @param keys the number of such keys found
+     * @param scanned the number of keys scanned
+     * @param complete whether all of the node's keys were scanned
+     */
+    public record AffectedNode(Node node, long keys, long scanned, boolean complete) {
+        /** Returns a human-readable description. */
+        public String describe() {
+            return "node " + node.quotedId() + " already stores " + (complete ? "" : "at least ")
+                    + Formatting.plural(keys, "key") + " that it will own (counted among "
+                    + (complete ? "all its " : "a sample of ") + Formatting.plural(scanned, "key")
+                    + "), so stale values can reappear";
+        }
+    }
+
+    /**
+     * Scans the target nodes before the given topology version is changed. Takes at most two seconds; nodes that fail
+     * are reported as unchecked.
+     */
+    public static StaleValues scan(List<Node> targets, Placement before, Placement after, long version) {
+        try (NodeClientFactory nodes = NodeClientFactory.open(targets, version, options -> options)) {
+            return new Search(nodes, before, after, Set.of(), () -> true).run(targets, Duration.ofSeconds(2));
+        }
+    }
+
+    /** Writes the result into the current JSON object. */
+    public Json write(Json json) {
+        return json.array(
+                        "found",
+                        found,
+                        affected -> json.object(() -> json.node("id", affected.node())
+                                .number("keys", affected.keys())
+                                .number("seen", affected.scanned())
+                                .flag("complete", affected.complete())))
+                .array("unchecked", unchecked, json::text);
+    }
+
+    /**
+     * The parameters of one scan.
+     *
+     * @param rerouted the ids of down nodes, whose latest values are legitimately on fallback nodes
+     * @param isBeforeAdoption returns whether the old placement is still in use; keys seen after that may be fresh
+     *     writes
+     */
+    public record Search(
+            NodeClientFactory nodes,
+            Placement before,
+            Placement after,
+            Set<String> rerouted,
+            BooleanSupplier isBeforeAdoption) {
+        /** Samples the target nodes concurrently. */
+        public StaleValues run(List<Node> targets, Duration timeout) {
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            Map<Node, AffectedNode> samples = new ConcurrentHashMap<>();
+            BlockingNodeClient.forEachConcurrently(targets, node -> {
+                long remainingNanos = deadlineNanos - System.nanoTime();
+                if (remainingNanos > 0) {
+                    try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, remainingNanos)) {
+                        sample(client, samples);
+                    } catch (MoveException ignored) {
+                        // Keep the partial result. A node without any sample is reported as unchecked.
+                    }
+                }
+            });
+            return new StaleValues(
+                    samples.values().stream()
+                            .filter(affected -> affected.keys() > 0)
+                            .sorted(Comparator.comparing(
+                                    affected -> affected.node().id(), Node.ID_ORDER))
+                            .toList(),
+                    targets.stream()
+                            .filter(node -> !samples.containsKey(node))
+                            .map(Node::id)
+                            .sorted(Node.ID_ORDER)
+                            .toList());
+        }
+
+        private void sample(BlockingNodeClient client, Map<Node, AffectedNode> samples) {
+            Node node = client.node();
+            Map<Node, Boolean> sources = new HashMap<>();
+            long keys = 0;
+            while (client.hasMoreKeys(MAX_SAMPLE_KEYS)) {
+                long gained = client.nextKeys().stream()
+                        .filter(key -> after.owner(key).id().equals(node.id()))
+                        .filter(key ->
+                                sources.computeIfAbsent(before.owner(key), owner -> isOnAnotherServer(owner, node)))
+                        .count();
+                if (!isBeforeAdoption.getAsBoolean() || (keys == 0 && gained > 0 && isServedAlready(client))) {
+                    return;
+                }
+                keys += gained;
+                samples.put(node, new AffectedNode(node, keys, client.scannedKeys(), client.isScanComplete()));
+            }
+        }
+
+        private boolean isOnAnotherServer(Node owner, Node target) {
+            return !owner.isNone()
+                    && !owner.id().equals(target.id())
+                    && !rerouted.contains(owner.id())
+                    && !NodeClientFactory.hostAndPort(owner).equals(NodeClientFactory.hostAndPort(target));
+        }
+
+        /**
+         * Returns whether another router already serves the new topology on this node, in which case the keys are
+         * legitimate writes.
+         */
+        private boolean isServedAlready(BlockingNodeClient client) {
+            String role = Presence.roleOf(after.topology(), client.node());
+            return Presence.parseAll(client.clients()).stream()
+                    .anyMatch(presence -> presence.role().equals(role));
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Compares the {@link Presence} records on a node and warns, once per mismatch, about routers that serve a different
+ * topology from this one. Confined to one event loop.
+ */
+final class TopologyMismatchDetector {
+    /** Routers adopt a change at slightly different times, so a version difference is tolerated for this long. */
+    static final int GRACE_PERIOD_SECONDS = 30;
+
+    private static final int MAX_TRACKED = 10_000;
+
+    private record Mismatch(long ownVersion, String router, long version) {}
+
+    private final String ownName;
+    private final Consumer<String> log;
+    private final Map<Mismatch, Long> firstSeen = new HashMap<>();
+    private final Set<Mismatch> reported = new HashSet<>();
+
+    TopologyMismatchDetector(String ownName, Consumer<String> log) {
+        this.ownName = ownName;
+        this.log = log;
+    }
+
+    /** Checks the presence records of one node, which include this router's own. */
+    void check(Node node, List<Presence> records, long nowSeconds) {
+        List<Presence> settled = records.stream()
+                .filter(presence -> !presence.role().equals(Presence.UNREPORTED)
+                        && !presence.role().equals(Presence.CHANGING))
+                .toList();
+        List<Presence> own = settled.stream()
+                .filter(presence -> presence.router().equals(ownName))
+                .toList();
+        if (own.isEmpty()) {
+            return;
+        }
+        if (firstSeen.size() > MAX_TRACKED) {
+            firstSeen.clear();
+            reported.clear();
+        }
+        long version = own.get(0).version();
+        for (Presence other : settled) {
+            if (own.stream()
+                    .anyMatch(presence -> presence.version() == other.version()
+                            && presence.role().equals(other.role())
+                            && presence.addressDigest().equals(other.addressDigest()))) {
+                continue;
+            }
+            Mismatch mismatch = new Mismatch(version, other.router(), other.version());
+            long elapsedSeconds = nowSeconds - firstSeen.computeIfAbsent(mismatch, absent -> nowSeconds);
+            if ((other.version() == version || elapsedSeconds >= GRACE_PERIOD_SECONDS) && reported.add(mismatch)) {
+                String description = other.version() == version
+                        ? "serves a different topology with the same version " + version
+                        : "has served version " + other.version() + " for " + elapsedSeconds
+                                + " s, while this router serves version " + version;
+                log.accept("router " + other.router() + " on node " + node.quotedId() + " " + description
+                        + ": clients may miss each other's writes; publish one topology with a higher"
+                        + " version to all routers");
+            }
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package dev.clockwise.inspect.client;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.Fencing;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.sentinel.Sentinels;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.reply.ClientName;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Creates node clients that use the router's connection stack, including authentication, TLS and fencing. (A fence is a
+ * topology version stored on a server that locks out processes with an older version.) Thread-safe.
+ */
+public final class NodeClientFactory implements AutoCloseable {
+    public static final String FENCE_KEY = Fence.KEY;
+
+    private final EventLoop loop;
+    private final BiFunction<Node, RedisProtocol, NodeConnection> connector;
+    private final Runnable afterClose;
+    private final List<NodeConnection> connections = new ArrayList<>();
+
+    private boolean closed;
+
+    NodeClientFactory(EventLoop loop, BiFunction<Node, RedisProtocol, NodeConnection> connector, Runnable afterClose) {
+        this.loop = loop;
+        this.connector = connector;
+        this.afterClose = afterClose;
+    }
+
+    /**
+     * Creates a factory for a mover that acts on one topology version. The version is part of each connection name, and
+     * new connections fail if a node's fence is higher.
+     *
+     * @param source consulted if a node's fence is inconclusive
+     */
+    public static NodeClientFactory forVersion(
+            long version, TopologySource source, Environment environment, UnaryOperator<NodeOptions> options) {
+        return forVersion(version, source, environment, options, ClientName.MOVER_PREFIX, () -> {});
+    }
+
+    private static NodeClientFactory forVersion(
+            long version,
+            TopologySource source,
+            Environment environment,
+            UnaryOperator<NodeOptions> options,
+            String namePrefix,
+            Runnable afterClose) {
+        EventLoop loop = environment.loops().get(0);
+        NodeOptions nodeOptions = options.apply(
+                NodeOptions.of(namePrefix + ProcessHandle.current().pid()));
+        Dialer dialer = Sentinels.newDialer(environment, loop, nodeOptions, new Fencing(source, loop, nodeOptions));
+        return new NodeClientFactory(
+                loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
+    }
+
+    /**
+     * Creates a factory for a CLI command, with its own event loop and no topology store. Its connection names are
+     * distinguishable from a mover's, in which the process id directly follows {@link ClientName#MOVER_PREFIX}.
+     *
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public static NodeClientFactory open(List<Node> nodes, long version, UnaryOperator<NodeOptions> options) {
+        nodes.forEach(NodeAddress::of);
+        TopologySource source =
+                new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
+        EventLoops loops = EventLoops.start("clockwise-mover", 1);
+        try {
+            return forVersion(version, source, loops, options, ClientName.MOVER_PREFIX + "visit-", loops::close);
+        } catch (RuntimeException e) {
+            loops.close();
+            throw e;
+        }
+    }
+
+    /** Creates a factory for Redis Cluster, which does not use fences. It has its own event loop. */
+    public static NodeClientFactory unfenced(UnaryOperator<NodeOptions> options) {
+        NodeOptions nodeOptions = options.apply(NodeOptions.of(
+                ClientName.MOVER_PREFIX + "visit-" + ProcessHandle.current().pid()));
+        return withOwnLoop("clockwise-mover", nodeOptions, UnaryOperator.identity());
+    }
+
+    /**
+     * Creates a factory with its own event loop whose connections only authenticate: they set no name and ignore
+     * fences.
+     */
+    static NodeClientFactory unnamed(String threadName, NodeOptions options) {
+        return withOwnLoop(threadName, options, protocol -> RedisProtocol.CONTROL);
+    }
+
+    private static NodeClientFactory withOwnLoop(
+            String threadName, NodeOptions options, UnaryOperator<RedisProtocol> protocols) {
+        EventLoops loops = EventLoops.start(threadName, 1);
+        EventLoop loop = loops.loops().get(0);
+        Dialer dialer = Sentinels.newDialer(loops, loop, options, Handshake.Step.NONE);
+        return new NodeClientFactory(
+                loop,
+                (node, protocol) -> NodeConnection.mover(node, protocols.apply(protocol), dialer, () -> 0),
+                loops::close);
+    }
+
+    /**
+     * Returns whether a move was in progress at the fence's version, which shows that a mover has accessed the server.
+     */
+    public static boolean wasFencedByMove(TopologySource source, long fence) {
+        return fence >= 0
+                && source.history(fence, fence).stream()
+                        .anyMatch(entry -> entry.revision().next().isPresent());
+    }
+
+    /** Returns the node's host and port, or its id if it has no valid address. */
+    public static String hostAndPort(Node node) {
+        try {
+            return NodeAddress.of(node).toString();
+        } catch (IllegalArgumentException e) {
+            return node.id();
+        }
+    }
+
+    /** Returns the event loop that all connections use. */
+    public ScheduledExecutorService loop() {
+        return loop;
+    }
+
+    /** Returns the current time on the event loop's clock. */
+    public long nanoTime() {
+        return loop.ticker().nanoTime();
+    }
+
+    /** Returns a future that completes on the event loop after the given delay. */
+    public CompletableFuture<Void> delay(long nanos) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        Future<?> unused = loop.schedule(() -> elapsed.complete(null), nanos, TimeUnit.NANOSECONDS);
+        return elapsed;
+    }
+
+    /** Runs {@code work} on the event loop, immediately if already on it. */
+    public <T> CompletableFuture<T> inLoop(Supplier<CompletableFuture<T>> work) {
+        return loop.inEventLoop()
+                ? work.get()
+                : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
+    }
+
+    /** Creates a client that connects on its first command. */
+    public AsyncNodeClient newClient(Node node) {
+        return new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
+    }
+
+    /**
+     * Creates a RESP3 client that receives push messages. Both callbacks run on the event loop; {@code onClosed} also
+     * runs after a normal close.
+     */
+    public AsyncNodeClient newTrackingClient(Node node, Consumer<Value> onPush, Runnable onClosed) {
+        PushListener listener = new PushListener() {
+            @Override
+            public boolean onPush(ByteBuf message) {
+                try {
+                    onPush.accept(ValueParser.parse(message));
+                    return false;
+                } finally {
+                    message.release();
+                }
+            }
+
+            @Override
+            public void onClosed(String reason) {
+                onClosed.run();
+            }
+        };
+        return new AsyncNodeClient(this, node, () -> {
+            NodeConnection connection = connect(node, RedisProtocol.RESP3);
+            connection.setPushListener(listener);
+            return connection;
+        });
+    }
+
+    private NodeConnection connect(Node node, RedisProtocol protocol) {
+        NodeConnection connection = connector.apply(node, protocol);
+        connections.removeIf(existing -> existing.isClosed() && existing.pending() == 0);
+        connections.add(connection);
+        if (closed) {
+            connection.abort();
+        }
+        return connection;
+    }
+
+    /** Aborts all current and future connections. Nothing more is sent once the returned future completes. */
+    public CompletableFuture<Void> abort() {
+        return inLoop(() -> {
+            closed = true;
+            List.copyOf(connections).forEach(NodeConnection::abort);
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    @Override
+    public void close() {
+        if (!loop.isShuttingDown()) {
+            CompletableFuture<?> unused = abort();
+        }
+        afterClose.run();
+    }
+}

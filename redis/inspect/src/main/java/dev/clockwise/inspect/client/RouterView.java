@@ -1,0 +1,93 @@
+package dev.clockwise.inspect.client;
+
+import dev.clockwise.Placement;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.topology.document.Revision;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** A read-only view of a router in this process: its current topology and its nodes. Thread-safe. */
+public final class RouterView {
+    private final Fleet fleet;
+    private final FleetLoop loop;
+    private final NodeClientFactory nodes;
+
+    public RouterView(Fleet fleet) {
+        this.fleet = fleet;
+        this.loop = fleet.controlLoop();
+        this.nodes = new NodeClientFactory(
+                loop.eventLoop(),
+                (node, protocol) -> loop.openExclusive(node, protocol).asObserver(),
+                () -> {});
+    }
+
+    /** Returns a factory for connections that use the router's name. They bypass fencing, so they must not write. */
+    public NodeClientFactory nodes() {
+        return nodes;
+    }
+
+    /** Returns the client name that the router uses on the nodes. */
+    public String name() {
+        return fleet.options().nodes().name();
+    }
+
+    /** Returns the current placement. */
+    public Placement placement() {
+        return fleet.table().placement();
+    }
+
+    /** Returns the current topology revision. */
+    public Revision revision() {
+        return fleet.table().revision();
+    }
+
+    /** Checks whether the router may publish a topology. The stage fails if this cannot be determined. */
+    public CompletionStage<Boolean> mayPublish() {
+        return fleet.mayPublish();
+    }
+
+    /** Returns whether the keys of a down node are rerouted to other nodes. */
+    public boolean reroutes() {
+        return fleet.options().policy() == FailurePolicy.REROUTE;
+    }
+
+    /** Returns the ids of the nodes that are currently not serving. */
+    public Set<String> downNodeIds() {
+        return fleet.statuses().stream()
+                .filter(status -> status.state() == NodeState.DOWN || status.state() == NodeState.RETURNING)
+                .map(status -> status.node().id())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the event loop on which the callbacks of {@link #watch} run. */
+    public ScheduledExecutorService loop() {
+        return loop.eventLoop();
+    }
+
+    /** Registers callbacks that run before and after the router adopts a new topology. */
+    public void watch(BiFunction<Revision, Placement, CompletableFuture<?>> beforeChange, Runnable afterChange) {
+        loop.watch(new TableWatcher() {
+            @Override
+            public CompletableFuture<Void> prepare(RoutingTable next) {
+                return beforeChange
+                        .apply(next.revision(), next.placement())
+                        .exceptionally(problem -> null)
+                        .thenRunAsync(() -> {}, loop());
+            }
+
+            @Override
+            public void onTableChanged(RoutingTable table) {
+                afterChange.run();
+            }
+        });
+    }
+}

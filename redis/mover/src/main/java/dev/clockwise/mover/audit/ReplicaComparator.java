@@ -1,0 +1,193 @@
+package dev.clockwise.mover.audit;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.audit.Audit.Server;
+import dev.clockwise.mover.copy.ValueDigest;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Compares the in-sync copies of keys while clients are writing. A mismatch may be caused by a write in flight, so it
+ * is reported only if none of the key's copies has changed at two later checks. Not thread-safe.
+ */
+final class ReplicaComparator {
+
+    private static final long MAX_BYTES = 128 << 20;
+    private static final int KEY_OVERHEAD_BYTES = 320;
+    private static final int MAX_EXAMPLES = 5;
+
+    /** The number of keys that are read element by element at the same time. */
+    private static final int MAX_CONCURRENT_KEYS = 16;
+
+    private static final int RECHECKS = 2;
+    private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
+
+    private final NodeClientFactory nodes;
+    private final Function<byte[], List<Server>> inSyncHolders;
+
+    /** The copies of each mismatched key, starting with the primary's. */
+    private final Map<Value.Text, List<Copy>> suspects = new LinkedHashMap<>();
+
+    private long remainingMemory = MAX_BYTES;
+    private long compared;
+    private long unconfirmed;
+
+    private record Copy(Server server, ValueDigest content) {}
+
+    /** Creates a comparator. {@code inSyncHolders} returns a key's in-sync servers, starting with the primary. */
+    ReplicaComparator(NodeClientFactory nodes, Function<byte[], List<Server>> inSyncHolders) {
+        this.nodes = nodes;
+        this.inSyncHolders = inSyncHolders;
+    }
+
+    /**
+     * Compares keys that were scanned on a server. Keys found on a replica are compared only if the primary lacks them,
+     * which avoids duplicates.
+     */
+    void add(Server server, List<byte[]> keys) {
+        Map<Server, List<byte[]>> byPrimary = new HashMap<>();
+        for (byte[] key : keys) {
+            List<Server> holders = inSyncHolders.apply(key);
+            if (holders.size() > 1 && holders.contains(server) && !suspects.containsKey(new Value.Text(key))) {
+                byPrimary
+                        .computeIfAbsent(holders.get(0), absent -> new ArrayList<>())
+                        .add(key);
+            }
+        }
+        Set<Value.Text> toCompare = new LinkedHashSet<>();
+        byPrimary.forEach((primary, serverKeys) ->
+                primary.runIfAvailable(() -> (primary.equals(server) ? serverKeys : missing(primary, serverKeys))
+                        .forEach(key -> toCompare.add(new Value.Text(key)))));
+        compared += toCompare.size();
+        findMismatchesByElements(
+                findMismatches(toCompare, ValueDigest::readByDump).keySet(), this::addSuspect);
+    }
+
+    private static List<byte[]> missing(Server server, List<byte[]> keys) {
+        List<Value> found = server.client.callForEachKey("EXISTS", keys);
+        return IntStream.range(0, keys.size())
+                .filter(i -> server.client.requireInteger(found.get(i)) == 0)
+                .mapToObj(keys::get)
+                .toList();
+    }
+
+    private void addSuspect(Value.Text key, List<Copy> copies) {
+        remainingMemory -= key.bytes().length + KEY_OVERHEAD_BYTES;
+        if (remainingMemory >= 0) {
+            suspects.put(key, copies);
+        } else {
+            unconfirmed++;
+        }
+    }
+
+    /** Rechecks the mismatches. Call this after the scan. */
+    void confirm() {
+        for (int recheck = 0; recheck < RECHECKS && !suspects.isEmpty(); recheck++) {
+            nodes.delay(RECHECK_DELAY.toNanos()).join();
+            Set<Value.Text> unchanged = new HashSet<>();
+            findMismatchesByElements(suspects.keySet(), (key, copies) -> {
+                if (copies.equals(suspects.get(key))) {
+                    unchanged.add(key);
+                }
+            });
+            suspects.keySet().retainAll(unchanged);
+        }
+    }
+
+    private void findMismatchesByElements(Collection<Value.Text> keys, BiConsumer<Value.Text, List<Copy>> found) {
+        List<Value.Text> all = List.copyOf(keys);
+        for (int from = 0; from < all.size(); from += MAX_CONCURRENT_KEYS) {
+            findMismatches(
+                            all.subList(from, Math.min(all.size(), from + MAX_CONCURRENT_KEYS)),
+                            ValueDigest::readByElements)
+                    .forEach(found);
+        }
+    }
+
+    /** Reads the keys from all their holders concurrently, skipping failed servers, and returns those that differ. */
+    private Map<Value.Text, List<Copy>> findMismatches(
+            Collection<Value.Text> keys,
+            BiFunction<AsyncNodeClient, List<byte[]>, CompletableFuture<List<ValueDigest>>> reader) {
+        Map<Server, List<byte[]>> byServer = new HashMap<>();
+        for (Value.Text key : keys) {
+            inSyncHolders
+                    .apply(key.bytes())
+                    .forEach(server -> byServer.computeIfAbsent(server, absent -> new ArrayList<>())
+                            .add(key.bytes()));
+        }
+        Map<Server, CompletableFuture<List<ValueDigest>>> reads = new HashMap<>();
+        byServer.forEach((server, serverKeys) -> server.runIfAvailable(() ->
+                reads.put(server, nodes.inLoop(() -> reader.apply(server.client.async(), serverKeys)))));
+        Map<Server, Iterator<ValueDigest>> replies = new HashMap<>();
+        reads.forEach((server, read) -> server.runIfAvailable(
+                () -> replies.put(server, server.client.await("EVAL", read).iterator())));
+        Map<Value.Text, List<Copy>> mismatches = new LinkedHashMap<>();
+        for (Value.Text key : keys) {
+            List<Copy> copies = inSyncHolders.apply(key.bytes()).stream()
+                    .filter(replies::containsKey)
+                    .map(server -> new Copy(
+                            server, Objects.requireNonNull(replies.get(server)).next()))
+                    .toList();
+            if (!ValueDigest.agree(copies.stream().map(Copy::content).toList())) {
+                mismatches.put(key, copies);
+            }
+        }
+        return mismatches;
+    }
+
+    List<byte[]> differing() {
+        return suspects.keySet().stream().map(Value.Text::bytes).toList();
+    }
+
+    Divergence result() {
+        return new Divergence(
+                compared,
+                suspects.size(),
+                suspects.values().stream()
+                        .filter(copies -> copies.get(0).content().isAbsent())
+                        .count(),
+                unconfirmed,
+                suspects.entrySet().stream()
+                        .limit(MAX_EXAMPLES)
+                        .map(item -> describe(item.getKey().bytes(), item.getValue()))
+                        .toList());
+    }
+
+    private static String describe(byte[] key, List<Copy> copies) {
+        ValueDigest original = copies.get(0).content();
+        Copy other = copies.stream()
+                .filter(item -> !item.content().equals(original))
+                .findFirst()
+                .orElseThrow();
+        ValueDigest copy = other.content();
+        String difference;
+        if (copy.isAbsent() || original.isAbsent()) {
+            difference = copy.isAbsent() ? "is missing" : "exists only";
+        } else if (copy.type().equals(original.type()) && copy.digest() == original.digest()) {
+            difference = copy.expires() ? "has an expiry only" : "has no expiry";
+        } else {
+            difference = "has another value";
+        }
+        return Formatting.truncate(Formatting.key(key, 0, key.length), 80) + " " + difference + " at replica "
+                + other.server().client.node().quotedId() + " (primary "
+                + copies.get(0).server().client.node().quotedId() + ")";
+    }
+}

@@ -1,0 +1,111 @@
+package dev.clockwise.mover.cluster;
+
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.cluster.ClusterView;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Adds servers to a cluster and removes them. Each method performs the next step for a given snapshot, and is called
+ * repeatedly until the change is complete.
+ */
+final class ClusterMembership {
+    private final ClusterClient cluster;
+
+    /** The joining servers to which this process has sent CLUSTER MEET. */
+    private final Set<String> met = new HashSet<>();
+
+    ClusterMembership(ClusterClient cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns whether a server owns slots, or all members list it as a primary. */
+    static boolean isPrimary(String server, ClusterSnapshot snapshot) {
+        return snapshot.member(server)
+                .filter(ClusterMember::isPrimary)
+                .filter(member -> member.slotCount() > 0
+                        || snapshot.views().stream()
+                                .allMatch(view -> view.withId(member.id())
+                                        .filter(ClusterMember::isPrimary)
+                                        .isPresent()))
+                .isPresent();
+    }
+
+    /** Returns whether any member lists the server, or the server lists any member. */
+    static boolean isKnown(String server, ClusterSnapshot snapshot) {
+        return !ids(server, snapshot).isEmpty()
+                || snapshot.viewOf(server).filter(snapshot::knowsMembers).isPresent();
+    }
+
+    /**
+     * Returns the node ids under which members list a server. A server that restarted without its {@code nodes.conf}
+     * has two.
+     */
+    private static Set<String> ids(String server, ClusterSnapshot snapshot) {
+        String selfId = snapshot.viewOf(server).map(view -> view.self().id()).orElse("");
+        return snapshot.views().stream()
+                .flatMap(view -> view.members().stream())
+                .filter(member -> member.server().equals(server) || member.id().equals(selfId))
+                .map(ClusterMember::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Joins a server to the cluster as an empty primary. */
+    void join(String server, ClusterSnapshot snapshot) {
+        ClusterView view = snapshot.viewOf(server).orElseThrow(() -> MoveException.retryable(snapshot.errorOf(server)));
+        if (!met.contains(server) && isKnown(server, snapshot)) {
+            leave(server, snapshot);
+            return;
+        }
+        met.add(server);
+        for (ClusterView other : snapshot.views()) {
+            ClusterMember member = other.self();
+            if (other.withId(view.self().id()).isEmpty()) {
+                cluster.execute(
+                        server,
+                        "CLUSTER MEET " + cluster.peerHost(member) + " " + member.port() + " " + member.busPort());
+            }
+        }
+        throw MoveException.retryable(
+                "not all nodes know " + server + " yet, and each must reach its cluster bus port");
+    }
+
+    /**
+     * Removes a server that has no slots. It is reset to a new node id, because members ignore a forgotten id for a
+     * minute.
+     */
+    void leave(String server, ClusterSnapshot snapshot) {
+        Set<String> ids = ids(server, snapshot);
+        if (snapshot.primaries().stream().anyMatch(primary -> ids.contains(primary.id()) && primary.slotCount() > 0)) {
+            throw new MoveException(server + " has received slots in the meantime, so it was not removed");
+        }
+        List<ClusterView> others = snapshot.views().stream()
+                .filter(view -> !ids.contains(view.self().id()))
+                .toList();
+        for (ClusterView view : others) {
+            if (ids.contains(view.self().primaryId())) {
+                String leastReplicated = Collections.min(
+                        snapshot.owners(),
+                        Comparator.comparing(owner -> snapshot.replicasOf(owner).size()));
+                cluster.execute(
+                        view.self().server(),
+                        "CLUSTER REPLICATE "
+                                + snapshot.member(leastReplicated).orElseThrow().id());
+                return;
+            }
+        }
+        for (ClusterView view : others) {
+            ids.stream()
+                    .filter(id -> view.withId(id).isPresent())
+                    .forEach(id -> cluster.execute(view.self().server(), "CLUSTER FORGET " + id));
+        }
+        if (snapshot.viewOf(server).filter(snapshot::knowsMembers).isPresent()) {
+            cluster.execute(server, "CLUSTER RESET HARD");
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static dev.clockwise.wire.reply.RespConversions.listOf;
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
+import static dev.clockwise.wire.reply.RespConversions.toArgument;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.resp.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Reads one key in chunks. Each chunk yields the commands that recreate it on another server, and updates a digest of
+ * the value.
+ */
+abstract class ChunkReader {
+    private static final int BYTES_PER_MICRO = 300;
+
+    final CopyConnection server;
+    final Key key;
+    final Digest content = new Digest();
+    private final String type;
+    private final long bytesPerElement;
+    private boolean more = true;
+    private boolean inconsistent;
+
+    ChunkReader(CopyConnection server, BigKey size) {
+        this.server = server;
+        this.key = new Key(size.key());
+        this.type = size.type();
+        this.bytesPerElement = size.bytes() / Math.max(1, size.elements());
+    }
+
+    /** Returns whether a type can be read in chunks. Arrays and module types cannot. */
+    static boolean canRead(String type) {
+        return List.of("string", "list", "zset", "set", "hash", "stream").contains(type);
+    }
+
+    /** Returns the reader for copying a key. {@code clockOffsetMillis} is added to hash field expiries. */
+    static ChunkReader of(CopyConnection server, BigKey size, long clockOffsetMillis) {
+        return size.whole() ? new WholeKeyReader(server, size) : ofElements(server, size, clockOffsetMillis);
+    }
+
+    /** Returns a reader that always reads by elements, which is sufficient for a digest. */
+    static ChunkReader ofElements(CopyConnection server, BigKey size, long clockOffsetMillis) {
+        return switch (size.type()) {
+            case "string" -> new StringReader(server, size);
+            case "list", "zset" -> new RangeReader(server, size);
+            case "set", "hash" -> new ScanReader(server, size, clockOffsetMillis);
+            case "stream" -> StreamChunkReader.whole(server, size);
+            default -> throw new IllegalArgumentException(size.type());
+        };
+    }
+
+    /** Reads a chunk of approximately the given number of elements. */
+    abstract CompletableFuture<List<byte[][]>> read(int elements);
+
+    final CompletableFuture<List<byte[][]>> next(int micros) {
+        return read((int) (1 + (long) micros * BYTES_PER_MICRO / (BYTES_PER_MICRO + bytesPerElement)))
+                .thenApply(commands -> inconsistent ? List.of() : commands);
+    }
+
+    /**
+     * Sends a command about the key. If the key was deleted or has changed type, marks the read as inconsistent and
+     * returns nil.
+     */
+    final CompletableFuture<Value> query(Object... parts) {
+        String name = new String(toArgument(parts[0]), StandardCharsets.UTF_8);
+        return server.send(command(parts)).thenApply(reply -> checkReply(name, reply));
+    }
+
+    final Value checkReply(String name, Value reply) {
+        if (!(reply instanceof Value.Error error)) {
+            return reply;
+        }
+        if (Stream.of("WRONGTYPE", "NOGROUP", "ERR no such key").noneMatch(error.text()::startsWith)) {
+            throw server.errorException(name, error.text());
+        }
+        markInconsistent();
+        return new Value.Nothing();
+    }
+
+    final String type() {
+        return type;
+    }
+
+    final void markInconsistent() {
+        inconsistent = true;
+    }
+
+    final void setFinished(boolean last) {
+        more = !last;
+    }
+
+    final boolean hasMore() {
+        return more && !inconsistent;
+    }
+
+    /** Returns whether the key was seen to change between chunks. */
+    final boolean isInconsistent() {
+        return inconsistent;
+    }
+
+    final long digest() {
+        return content.sum() + groupsDigest();
+    }
+
+    /** Returns the digest of a stream's consumer groups, which can change without an invalidation. */
+    long groupsDigest() {
+        return 0;
+    }
+
+    /** Like {@link #groupsDigest}, but includes server-specific state, so it is comparable only on the same server. */
+    long untrackedDigest() {
+        return groupsDigest();
+    }
+
+    /** Returns the exception to report when a chunk cannot be copied. */
+    Throwable translateFailure(Throwable cause) {
+        return cause;
+    }
+
+    /** Returns the earliest hash field expiry, or {@link Long#MAX_VALUE}. */
+    long firstExpiry() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns a command that adds the elements to the key, or no command if there are none. */
+    final List<byte[][]> appendCommand(String name, List<Value> elements) {
+        List<byte[][]> commands = new ArrayList<>();
+        if (!elements.isEmpty()) {
+            commands.add(command(name, key, elements));
+        }
+        return commands;
+    }
+
+    /** Uses a fixed chunk size, so that equal strings have equal digests. */
+    private static final class StringReader extends ChunkReader {
+        private static final int CHUNK_BYTES = 128 * 1024;
+        private long offset;
+
+        StringReader(CopyConnection server, BigKey size) {
+            super(server, size);
+        }
+
+        @Override
+        CompletableFuture<List<byte[][]>> read(int elements) {
+            return query("GETRANGE", key, offset, offset + CHUNK_BYTES - 1).thenApply(chunk -> {
+                content.add(offset, chunk);
+                offset += CHUNK_BYTES;
+                setFinished(toArgument(chunk).length < CHUNK_BYTES);
+                return appendCommand("APPEND", List.of(chunk));
+            });
+        }
+    }
+
+    /** Reads a list or a sorted set. */
+    private static final class RangeReader extends ChunkReader {
+        private final boolean list;
+        private long rank;
+
+        RangeReader(CopyConnection server, BigKey size) {
+            super(server, size);
+            this.list = size.type().equals("list");
+        }
+
+        @Override
+        CompletableFuture<List<byte[][]>> read(int elements) {
+            long last = rank + elements - 1;
+            return (list ? query("LRANGE", key, rank, last) : query("ZRANGE", key, rank, last, "WITHSCORES"))
+                    .thenApply(reply -> {
+                        List<byte[][]> commands = list ? items(listOf(reply)) : members(listOf(reply));
+                        setFinished(rank <= last);
+                        return commands;
+                    });
+        }
+
+        private List<byte[][]> items(List<Value> items) {
+            items.forEach(item -> content.add(rank++, item));
+            return appendCommand("RPUSH", items);
+        }
+
+        private List<byte[][]> members(List<Value> flat) {
+
+            for (int i = 0; i < flat.size(); i += 2) {
+                // Normalize the score: server versions format it differently, and some drop the sign of zero.
+                double score = Double.parseDouble(flat.get(i + 1).toString().replace("inf", "Infinity")) + 0.0;
+                content.add(flat.get(i), Double.doubleToLongBits(score));
+
+                rank++;
+            }
+            return appendCommand("ZADD", ElementCommands.scoresFirst(flat));
+        }
+    }
+
+    /** Reads a set or a hash. */
+    private static final class ScanReader extends ChunkReader {
+        private final boolean set;
+        private final long clockOffsetMillis;
+        private final ScanCursor cursor;
+        private boolean fieldsCanExpire = true;
+        private long firstExpiry = Long.MAX_VALUE;
+
+        ScanReader(CopyConnection server, BigKey size, long clockOffsetMillis) {
+            super(server, size);
+            this.set = size.type().equals("set");
+            this.clockOffsetMillis = clockOffsetMillis;
+            this.cursor = ScanCursor.ofElements(set ? "SSCAN" : "HSCAN", size.key());
+        }
+
+        @Override
+        CompletableFuture<List<byte[][]>> read(int elements) {
+            return query((Object[]) cursor.nextCommand(elements)).thenCompose(page -> {
+                if (isInconsistent()) {
+                    return completedFuture(List.of());
+                }
+                List<Value> found = cursor.advance(page);
+                setFinished(!cursor.hasNext());
+                if (set) {
+                    found.forEach(content::add);
+                    return completedFuture(appendCommand("SADD", found));
+                }
+                return fields(found);
+            });
+        }
+
+        private CompletableFuture<List<byte[][]>> fields(List<Value> flat) {
+            List<Value> names = new ArrayList<>();
+            for (int i = 0; i < flat.size(); i += 2) {
+                names.add(flat.get(i));
+                content.add(flat.get(i), flat.get(i + 1));
+            }
+            return expiries(names).thenApply(expiries -> {
+                List<byte[][]> commands = appendCommand("HSET", flat);
+                for (int i = 0; i < expiries.size(); i++) {
+                    long expiry = numberOf(expiries.get(i));
+                    if (expiry >= 0) {
+                        content.add(names.get(i));
+                        firstExpiry = Math.min(firstExpiry, expiry);
+                        commands.add(command("HPEXPIREAT", key, expiry + clockOffsetMillis, "FIELDS", 1, names.get(i)));
+                    } else if (expiry != -1) {
+                        markInconsistent();
+                    }
+                }
+                return commands;
+            });
+        }
+
+        /** Returns the fields' expiries, or an empty list if the server does not support them. */
+        private CompletableFuture<List<Value>> expiries(List<Value> names) {
+            if (!fieldsCanExpire || names.isEmpty()) {
+                return completedFuture(List.of());
+            }
+            return server.send(command("HPEXPIRETIME", key, "FIELDS", names.size(), names))
+                    .thenApply(reply -> {
+                        fieldsCanExpire = !(reply instanceof Value.Error error
+                                && error.text().startsWith("ERR unknown command"));
+                        return fieldsCanExpire ? listOf(checkReply("HPEXPIRETIME", reply)) : List.of();
+                    });
+        }
+
+        @Override
+        long firstExpiry() {
+            return firstExpiry;
+        }
+    }
+}

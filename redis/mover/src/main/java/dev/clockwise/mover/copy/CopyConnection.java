@@ -1,0 +1,51 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static dev.clockwise.wire.reply.RespConversions.listOf;
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.resp.Value;
+import java.util.concurrent.CompletableFuture;
+
+/** A server connection that stops sending once the copy is {@linkplain AbortSignal aborted}. */
+record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implements NodeClient {
+    private static final long KEEPALIVE_INTERVAL_NANOS = 500_000_000;
+
+    @Override
+    public CompletableFuture<Value> send(byte[]... arguments) {
+        abortSignal.throwIfAborted();
+        return client.send(arguments);
+    }
+
+    @Override
+    public MoveException errorException(String name, String error) {
+        return error.startsWith("OOM")
+                ? new MoveException(this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight")
+                : client.errorException(name, error);
+    }
+
+    /**
+     * Sends periodic PINGs until the copy is aborted, because a server with a {@code timeout} closes idle connections.
+     */
+    void keepAlive(NodeClientFactory nodes) {
+        CompletableFuture<?> unused = repeatWhile(
+                () -> true, () -> nodes.delay(KEEPALIVE_INTERVAL_NANOS).thenCompose(idle -> send(command("PING"))));
+    }
+
+    /** Returns the server's clock. */
+    CompletableFuture<Long> timeMillis() {
+        return execute("TIME")
+                .thenApply(time -> numberOf(listOf(time).get(0)) * 1000
+                        + numberOf(listOf(time).get(1)) / 1000);
+    }
+
+    @Override
+    public String toString() {
+        return AsyncNodeClient.describe(client.node());
+    }
+}

@@ -1,0 +1,59 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.done;
+
+import dev.clockwise.inspect.client.NodeClientFactory;
+import java.util.concurrent.CompletableFuture;
+
+/** Enforces the key and byte rates of a {@link Throttle}. All sources of a copy share one limiter. */
+final class CopyRateLimiter {
+    /** How much time lost to late timers may be made up. */
+    private static final long MAX_CATCH_UP_NANOS = 10_000_000;
+
+    private static final int BATCHES_PER_SECOND = 20;
+
+    private final NodeClientFactory nodes;
+    private final Throttle throttle;
+    private long nextFreeNanos;
+    private boolean disabled;
+
+    CopyRateLimiter(NodeClientFactory nodes, Throttle throttle) {
+        this.nodes = nodes;
+        this.throttle = throttle;
+        this.nextFreeNanos = nodes.nanoTime();
+    }
+
+    void disable() {
+        disabled = true;
+    }
+
+    /** Returns how many of the requested keys may be sent in one batch. */
+    int limitBatch(int keys) {
+        return disabled || throttle.keysPerSecond() == 0
+                ? keys
+                : (int) Math.min(keys, 1 + throttle.keysPerSecond() / BATCHES_PER_SECOND);
+    }
+
+    /** Returns the minimum time that the given work takes at the configured rates. */
+    long minNanosFor(long keys, long bytes) {
+        return disabled
+                ? 0
+                : Math.max(atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond()));
+    }
+
+    private static long atRate(long amount, long perSecond) {
+        return perSecond == 0 ? 0 : (long) (1e9 * amount / perSecond);
+    }
+
+    /** Charges completed work, and returns a future that completes when the next batch may start. */
+    CompletableFuture<Void> acquire(long keys, long bytes) {
+        long costNanos = minNanosFor(keys, bytes);
+        if (costNanos == 0) {
+            return done();
+        }
+        long now = nodes.nanoTime();
+        long waitNanos = Math.max(nextFreeNanos - now, -MAX_CATCH_UP_NANOS) + costNanos;
+        nextFreeNanos = now + waitNanos;
+        return waitNanos > 0 ? nodes.delay(waitNanos) : done();
+    }
+}

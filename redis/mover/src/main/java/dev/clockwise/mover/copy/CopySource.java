@@ -1,0 +1,321 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.mover.copy.AsyncLoops.done;
+import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.fleet.MovingKeys;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/** Copies the moving keys of one source server. It reads the next batch while the targets write the previous one. */
+final class CopySource {
+    private static final int SAMPLE_KEYS = 64;
+    private static final int HOLD_SAMPLE_KEYS = 4;
+
+    /** The state that all sources of a copy share. {@code memoryPerSet} limits each set of key names, in bytes. */
+    record Shared(
+            NodeClientFactory nodes,
+            MovingKeys moving,
+            Map<String, CopyTarget> targets,
+            Throttle throttle,
+            CopyRateLimiter rateLimiter,
+            AbortSignal abortSignal,
+            long memoryPerSet,
+            Runnable onProgress) {}
+
+    private final Shared shared;
+    private final String address;
+    private final CopyConnection server;
+    private final DirtyKeyTracker changes;
+    private final KeyScanner scan;
+    private final BatchSizer batchSizer;
+    private final KeyLedger ledger;
+    private final ExpiryTracker expiries;
+    private final BigKeyCopier bigKeys;
+    private final Map<CopyTarget, ClockSkew> clockSkews = new LinkedHashMap<>();
+    private final Deque<Key> queue = new ArrayDeque<>();
+    private VerificationSample sample = new VerificationSample(SAMPLE_KEYS);
+    private CompletableFuture<Void> pendingWrite = done();
+    private boolean cache;
+
+    /** Set once a target has rejected this server's DUMP format. */
+    private boolean byElements;
+
+    private int minBatchMicros;
+    private int lastBatchSize = 16;
+    private long totalKeys;
+    private long movingKeysFound;
+    private long bytes;
+
+    CopySource(Shared shared, Node node) {
+        this.shared = shared;
+        this.address = MovingKeys.server(node);
+        this.server = new CopyConnection(shared.nodes().newClient(node), shared.abortSignal());
+        this.changes = new DirtyKeyTracker(
+                shared.nodes(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
+        this.scan = newScan();
+        this.batchSizer = newBatchSizer();
+        this.ledger = new KeyLedger(shared.memoryPerSet());
+        this.expiries = new ExpiryTracker(server, ledger);
+        this.bigKeys = new BigKeyCopier(this);
+    }
+
+    KeyScanner newScan() {
+        return new KeyScanner(shared.nodes(), server, shared.throttle());
+    }
+
+    BatchSizer newBatchSizer() {
+        return new BatchSizer(shared.nodes(), server, shared.throttle());
+    }
+
+    /**
+     * Returns whether a key moves away from this server. A stray key does not, because its owner has the current value.
+     */
+    boolean isMovingOut(byte[] key) {
+        return !shared.moving().toServer(key).equals(address)
+                && shared.moving().fromServer(key).equals(address);
+    }
+
+    CopyTarget target(Key key) {
+        CopyTarget target = shared.targets().get(shared.moving().toServer(key.bytes()));
+        if (target == null) {
+            throw new MoveException("no node of this move receives the key \"" + key + "\"");
+        }
+        return target;
+    }
+
+    ClockSkew clockSkew(CopyTarget target) {
+        return Objects.requireNonNull(clockSkews.get(target));
+    }
+
+    /** Starts tracking writes, and reads the server's key count, eviction policy and clock. */
+    CompletableFuture<Void> open() {
+        server.keepAlive(shared.nodes());
+        return changes.start(shared.nodes())
+                .thenCompose(on -> server.execute("DBSIZE").thenAcceptBoth(server.info("memory"), (keys, memory) -> {
+                    totalKeys = numberOf(keys);
+                    cache = memory.number("maxmemory") != 0
+                            && memory.text("maxmemory_policy").startsWith("allkeys-");
+                }))
+                .thenCompose(known -> concurrently(
+                        shared.targets().values(),
+                        target -> ClockSkew.between(server, target.server())
+                                .thenAccept(skew -> clockSkews.put(target, skew))));
+    }
+
+    /** Copies every moving key once. Dirty keys are deferred unless they approach the memory limit. */
+    CompletableFuture<Void> copyAll() {
+        return repeatWhile(
+                        scan::hasMore,
+                        () -> scan.next(this::onScanned).thenCompose(page -> {
+                            shared.onProgress().run();
+                            return changes.isNearMemoryLimit()
+                                    ? copyDirty()
+                                    : repeatWhile(() -> queue.size() >= lastBatchSize, this::copyBatch);
+                        }))
+                .thenCompose(ignored -> copyQueue());
+    }
+
+    private void onScanned(byte[] key) {
+        if (isMovingOut(key)) {
+            movingKeysFound++;
+            queue.add(new Key(key));
+        }
+    }
+
+    /** Copies the small keys that are currently dirty. */
+    CompletableFuture<Void> copyDirty() {
+        queue.addAll(changes.dirtyKeys());
+        return copyQueue();
+    }
+
+    CompletableFuture<Void> copyDirtyIfNearLimit() {
+        return changes.isNearMemoryLimit() ? copyDirty() : done();
+    }
+
+    private CompletableFuture<Void> copyQueue() {
+        return repeatWhile(() -> !queue.isEmpty(), this::copyBatch)
+                .thenCompose(ignored -> pendingWrite)
+                .thenCompose(
+                        written -> queue.isEmpty() ? done() : copyQueue()); // keys with a rejected DUMP were requeued
+    }
+
+    private CompletableFuture<Void> copyBatch() {
+        boolean elements = byElements;
+        return runBatch(batchSizer, micros -> markCleanAndRead(micros, elements))
+                .thenCompose(snapshots -> {
+                    CompletableFuture<Void> earlier = pendingWrite;
+                    long before = bytes;
+                    pendingWrite = store(snapshots, elements);
+                    long sent = bytes - before;
+                    return earlier.thenCompose(written -> throttle(snapshots.size(), sent));
+                });
+    }
+
+    private CompletableFuture<List<KeySnapshot>> markCleanAndRead(int micros, boolean elements) {
+        List<Key> keys = KeySnapshot.first(
+                queue,
+                shared.rateLimiter().limitBatch(Math.min(KeySnapshot.maxKeysFor(micros), 2 * lastBatchSize + 16)));
+        keys.forEach(changes::markClean);
+        return elements ? KeySnapshot.readElements(server, keys, micros) : KeySnapshot.readValues(server, keys, micros);
+    }
+
+    private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean elements) {
+        lastBatchSize = snapshots.size();
+        Map<CopyTarget, List<KeySnapshot>> small = new LinkedHashMap<>();
+        List<Key> shrunk = new ArrayList<>();
+        for (KeySnapshot snapshot : snapshots) {
+            queue.remove();
+            changes.recordType(snapshot);
+            ledger.record(snapshot);
+            expiries.record(snapshot);
+            sample.offer(snapshot);
+            if (snapshot.big() != null) {
+                bigKeys.add(snapshot.key(), snapshot.big());
+            } else {
+                if (bigKeys.remove(snapshot.key())) {
+                    shrunk.add(snapshot.key());
+                }
+                small.computeIfAbsent(target(snapshot.key()), absent -> new ArrayList<>())
+                        .add(snapshot);
+            }
+        }
+        // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
+        return CompletableFuture.allOf(
+                concurrently(shrunk, key -> target(key).server().execute("UNLINK", key)),
+                concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), elements)));
+    }
+
+    /**
+     * Writes small keys. A key whose DUMP is rejected is requeued to be read by elements; if that was already tried,
+     * the move fails.
+     */
+    private CompletableFuture<Void> writeSmall(CopyTarget target, List<KeySnapshot> snapshots, boolean elements) {
+        return write(target, CopyTarget.commands(snapshots, clockSkew(target).offsetMillis()), refused -> {
+            if (elements) {
+                snapshots.stream()
+                        .filter(item -> item.key().equals(refused))
+                        .forEach(item -> target.failUnsupported(refused, item.type()));
+            }
+            byElements = true;
+            queue.add(refused);
+        });
+    }
+
+    CompletableFuture<Void> write(CopyTarget target, List<byte[][]> commands, Consumer<Key> refusedDump) {
+        long before = bytes;
+        for (byte[][] arguments : commands) {
+            for (byte[] item : arguments) {
+                bytes += item.length;
+            }
+        }
+        return target.write(commands, bytes - before, refusedDump);
+    }
+
+    /** Reports progress and waits for the rate limiter. */
+    CompletableFuture<Void> throttle(long keys, long sent) {
+        shared.onProgress().run();
+        return shared.rateLimiter().acquire(keys, sent);
+    }
+
+    /** Runs a batch of the adaptive size, or of the minimum size if that is larger. */
+    <T> CompletableFuture<T> runBatch(BatchSizer sizer, IntFunction<CompletableFuture<T>> batch) {
+        return minBatchMicros > sizer.size() ? batch.apply(minBatchMicros) : sizer.runBatch(batch);
+    }
+
+    /** Sets a minimum batch size, or removes it if {@code micros} is 0. */
+    void setMinBatchMicros(int micros) {
+        minBatchMicros = micros;
+    }
+
+    /** Brings the dirty key set up to date, and returns the number of streams that had to be rechecked. */
+    CompletableFuture<Integer> syncDirtyKeys() {
+        return changes.sync()
+                .thenCombine(changes.possiblyChangedStreams(), (pong, streams) -> streams)
+                .thenCompose(streams ->
+                        sequentially(streams, bigKeys::recheckConsumerGroups).thenApply(ignored -> streams.size()));
+    }
+
+    CompletableFuture<Void> markExpiredDirty(boolean inHold) {
+        return expiries.drainExpired(inHold, changes::add);
+    }
+
+    /** Returns whether a key's copy is known to be out of date. */
+    boolean needsCopy(Key key) {
+        return changes.dirtyKeys().contains(key) || bigKeys.isStale(key);
+    }
+
+    /** Starts a small new sample of the keys copied from now on. */
+    void resetSample() {
+        sample = new VerificationSample(HOLD_SAMPLE_KEYS);
+    }
+
+    /** Returns the estimated number of moving keys that have not been read yet. */
+    long unread() {
+        return scan.hasMore()
+                ? queue.size() + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.seen()))
+                : 0;
+    }
+
+    private long unscanned() {
+        return Math.max(0, totalKeys - scan.seen());
+    }
+
+    /** Returns the ratio of unscanned to scanned keys. */
+    double remainingScanRatio() {
+        return scan.hasMore() ? (double) unscanned() / Math.max(1, scan.seen()) : 0;
+    }
+
+    /** Returns the number of small keys that need to be copied, excluding unread ones. */
+    long dirtyCount() {
+        return Math.max(changes.dirtyKeys().size(), scan.hasMore() ? 0 : queue.size());
+    }
+
+    CopyConnection server() {
+        return server;
+    }
+
+    DirtyKeyTracker changes() {
+        return changes;
+    }
+
+    KeyLedger ledger() {
+        return ledger;
+    }
+
+    BigKeyCopier bigKeys() {
+        return bigKeys;
+    }
+
+    VerificationSample sample() {
+        return sample;
+    }
+
+    /** Returns whether the server may evict any key. */
+    boolean isCache() {
+        return cache;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    void close() {
+        server.client().close();
+        changes.close();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Writes copied keys to one target server. All writes use one connection, which preserves their order. */
+final class CopyTarget {
+    /** Frequent checks limit how many keys a full server evicts before the move stops. */
+    private static final long EVICTION_CHECK_INTERVAL_BYTES = 1 << 20;
+
+    private final CopyConnection server;
+    private final CopyConnection tracking;
+    private boolean mayEvict;
+    private boolean isRedis6;
+    private long evictedBefore;
+    private long evicted;
+    private long bytesSinceCheck;
+
+    CopyTarget(NodeClientFactory nodes, Node node, AbortSignal abortSignal) {
+        this.server = new CopyConnection(nodes.newClient(node), abortSignal);
+        this.tracking = DirtyKeyTracker.openTracking(nodes, node, abortSignal, key -> {});
+    }
+
+    CopyConnection server() {
+        return server;
+    }
+
+    /** Begins to watch for flushes and evictions. Evictions are allowed only if the keys come from caches. */
+    CompletableFuture<Void> watch(NodeClientFactory nodes, boolean fromCaches) {
+        server.keepAlive(nodes);
+        tracking.keepAlive(nodes);
+        mayEvict = fromCaches;
+        return tracking.execute("CLIENT", "TRACKING", "ON", "OPTIN")
+                .thenCompose(on -> server.info("server"))
+                .thenAccept(info -> isRedis6 = info.text("redis_version").startsWith("6."))
+                .thenCompose(known -> evictions())
+                .thenAccept(count -> evictedBefore = count);
+    }
+
+    /** Returns the commands that write small keys. {@code clockOffsetMillis} is added to their expiries. */
+    static List<byte[][]> commands(List<KeySnapshot> snapshots, long clockOffsetMillis) {
+        List<byte[][]> commands = new ArrayList<>();
+        List<byte[]> strings = new ArrayList<>(2 * snapshots.size());
+        List<Key> absent = new ArrayList<>();
+        for (KeySnapshot snapshot : snapshots) {
+            long expiry = snapshot.expiry() < 0 ? 0 : snapshot.expiry() + clockOffsetMillis;
+            if (snapshot.isAbsent()) {
+                absent.add(snapshot.key());
+            } else if (snapshot.elements() != null) {
+                commands.addAll(ElementCommands.commands(
+                        snapshot.key(), snapshot.type(), snapshot.elements(), clockOffsetMillis));
+                if (expiry != 0) {
+                    commands.add(command("PEXPIREAT", snapshot.key(), expiry));
+                }
+            } else if (!snapshot.type().equals(KeySnapshot.STRING)) {
+                commands.add(command("RESTORE", snapshot.key(), expiry, snapshot.value(), "REPLACE", "ABSTTL"));
+            } else if (expiry != 0) {
+                commands.add(command("SET", snapshot.key(), snapshot.value(), "PXAT", expiry));
+            } else {
+                strings.add(snapshot.key().bytes());
+                strings.add(snapshot.value());
+            }
+        }
+        if (!strings.isEmpty()) {
+            commands.add(command("MSET", strings));
+        }
+        if (!absent.isEmpty()) {
+            commands.add(command("UNLINK", absent));
+        }
+        return commands;
+    }
+
+    /**
+     * Executes write commands. {@code onDumpRejected} receives each key whose payload this server cannot read, and may
+     * throw.
+     */
+    CompletableFuture<Void> write(List<byte[][]> commands, long bytes, Consumer<Key> onDumpRejected) {
+        CompletableFuture<Void> written = concurrently(
+                commands, arguments -> run(isRedis6 ? withoutStreamCounters(arguments) : arguments, onDumpRejected));
+        bytesSinceCheck += bytes;
+        if (bytesSinceCheck < EVICTION_CHECK_INTERVAL_BYTES) {
+            return written;
+        }
+        bytesSinceCheck = 0;
+        return CompletableFuture.allOf(written, checkEvictions());
+    }
+
+    private CompletableFuture<Void> run(byte[][] arguments, Consumer<Key> onDumpRejected) {
+        return server.send(arguments).thenAccept(reply -> {
+            if (!(reply instanceof Value.Error error)) {
+                return;
+            }
+            String name = new String(arguments[0], UTF_8);
+            boolean unknown = error.text().startsWith("ERR unknown command");
+            if (name.equals("RESTORE") && error.text().matches("ERR (DUMP payload version|Bad data format).*")) {
+                onDumpRejected.accept(new Key(arguments[1]));
+            } else if (unknown && name.equals("HPEXPIREAT")) {
+                failUnsupported(new Key(arguments[1]), "hash with fields that expire");
+            } else if (!(unknown && name.equals("XCFGSET"))) { // settings of a feature that this server lacks
+                throw server.errorException(name, error.text());
+            }
+        });
+    }
+
+    /** Removes the stream counter options that Redis added in 7.0. */
+    private static byte[][] withoutStreamCounters(byte[][] arguments) {
+        return switch (new String(arguments[0], UTF_8)) {
+            case "XSETID" -> Arrays.copyOf(arguments, 3);
+            case "XGROUP" -> new String(arguments[1], UTF_8).equals("SETID") ? Arrays.copyOf(arguments, 5) : arguments;
+            default -> arguments;
+        };
+    }
+
+    /** Fails the move for a key that this server accepts neither with {@code RESTORE} nor by elements. */
+    void failUnsupported(Key key, String type) {
+        String description = type.startsWith(KeySnapshot.STREAM) ? "stream with IDMP or XNACK state" : type;
+        throw new MoveException("the key \"" + key + "\" (" + description + ") cannot be copied to " + server
+                + ", which lacks that feature or its format: delete or convert such keys, or use a server that"
+                + " supports them");
+    }
+
+    /** Fails if the server has lost keys by a flush, a restart, or an eviction that is not allowed. */
+    CompletableFuture<Void> verifyNoDataLoss() {
+        return CompletableFuture.allOf(tracking.execute("PING"), checkEvictions())
+                .thenRun(server.abortSignal()::throwIfAborted);
+    }
+
+    private CompletableFuture<Void> checkEvictions() {
+        return evictions().thenAccept(count -> {
+            // CONFIG RESETSTAT resets the counter.
+            evicted += count < evictedBefore ? count : count - evictedBefore;
+            evictedBefore = count;
+            if (evicted > 0 && !mayEvict) {
+                throw new MoveException(server + " is full and has evicted " + evicted
+                        + " keys: raise its maxmemory, or give it a smaller weight");
+            }
+        });
+    }
+
+    private CompletableFuture<Long> evictions() {
+        return server.info("stats").thenApply(stats -> stats.number("evicted_keys"));
+    }
+
+    long evicted() {
+        return evicted;
+    }
+
+    void close() {
+        server.client().close();
+        tracking.client().close();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.mover.copy.AsyncLoops.done;
+import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+
+import dev.clockwise.inspect.client.MoveException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Compares the keys of one source with their copies while clients are writing. A mismatch is an error only if the key
+ * is not dirty, is not about to expire, and was not evicted.
+ */
+final class CopyVerifier {
+    /** A mismatch. {@code expiry} is the earliest expiry of the key or its fields, by the source's clock. */
+    private record Suspect(Key key, String difference, long expiry, boolean missing) {}
+
+    private final CopySource source;
+    private final BatchSizer batchSizer;
+    private final List<Suspect> suspects = new ArrayList<>();
+    private long compared;
+
+    CopyVerifier(CopySource source) {
+        this.source = source;
+        this.batchSizer = source.newBatchSizer();
+    }
+
+    /** Compares the keys and returns how many were compared. The future fails on a confirmed mismatch. */
+    CompletableFuture<Long> compare(Collection<Key> keys) {
+        Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
+        for (Key key : keys) {
+            if (!source.needsCopy(key)) {
+                byTarget.computeIfAbsent(source.target(key), first -> new ArrayDeque<>())
+                        .add(key);
+            }
+        }
+        return sequentially(
+                        byTarget.entrySet(),
+                        entry -> repeatWhile(
+                                        () -> !entry.getValue().isEmpty(),
+                                        () -> compareBatch(entry.getKey(), entry.getValue()))
+                                .thenCompose(ignored -> confirmSuspects(entry.getKey())))
+                .thenApply(ignored -> compared);
+    }
+
+    private CompletableFuture<Void> compareBatch(CopyTarget target, Deque<Key> remaining) {
+        return source.runBatch(batchSizer, micros -> {
+            List<Key> keys = KeySnapshot.first(remaining, KeySnapshot.maxKeysFor(micros));
+            CompletableFuture<List<KeySnapshot>> atSource = KeySnapshot.readValues(source.server(), keys, micros);
+            CompletableFuture<List<KeySnapshot>> atTarget = KeySnapshot.readValues(target.server(), keys, micros);
+            return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {
+                Iterator<KeySnapshot> copy = copies.iterator();
+                return concurrently(originals.subList(0, Math.min(originals.size(), copies.size())), original -> {
+                    remaining.remove();
+                    return compareKey(target, original, copy.next());
+                });
+            }));
+        });
+    }
+
+    private CompletableFuture<Void> compareKey(CopyTarget target, KeySnapshot original, KeySnapshot copy) {
+        compared++;
+        Key key = original.key();
+        ClockSkew skew = source.clockSkew(target);
+        long sourceExpiry = original.expiry() < 0 ? Long.MAX_VALUE : original.expiry();
+        long targetExpiry = copy.expiry() < 0 ? Long.MAX_VALUE : copy.expiry() - skew.offsetMillis();
+        long expiry = original.isAbsent() ? targetExpiry : sourceExpiry;
+        if (!original.type().equals(copy.type())) {
+            String difference =
+                    copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has another type";
+            suspects.add(new Suspect(key, difference, expiry, copy.isAbsent()));
+        } else if (Math.abs(sourceExpiry - targetExpiry) > skew.toleranceMillis()) {
+            suspects.add(new Suspect(key, "has another expiry", Long.MAX_VALUE, false));
+        } else if (original.big() != null || copy.big() != null || !Arrays.equals(original.value(), copy.value())) {
+            // Equal collections can have different dumps.
+            return KeySnapshot.readSize(source.server(), key)
+                    .thenCompose(current -> current.big() != null
+                                    && ChunkReader.canRead(current.big().type())
+                            ? compareDigests(target, current.big(), expiry)
+                            : done());
+        }
+        return done();
+    }
+
+    private CompletableFuture<Void> compareDigests(CopyTarget target, BigKey size, long expiry) {
+        Key key = new Key(size.key());
+        ChunkReader original = ChunkReader.ofElements(source.server(), size, 0);
+        ChunkReader copy = ChunkReader.ofElements(target.server(), size, 0);
+        return concurrently(
+                        List.of(original, copy),
+                        reader -> repeatWhile(
+                                () -> reader.hasMore() && !source.needsCopy(key), () -> reader.next(batchSizer.size())))
+                .thenCompose(ignored -> {
+                    if (original.isInconsistent() || copy.isInconsistent()) {
+                        source.changes().add(key);
+                    }
+                    if (original.digest() == copy.digest()) {
+                        return done();
+                    }
+                    long first = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
+                    return KeySnapshot.readSize(target.server(), key)
+                            .thenAccept(current ->
+                                    suspects.add(new Suspect(key, "has another value", first, current.isAbsent())));
+                });
+    }
+
+    private CompletableFuture<Void> confirmSuspects(CopyTarget target) {
+        if (suspects.isEmpty()) {
+            return done();
+        }
+        return source.syncDirtyKeys()
+                .thenCompose(complete -> target.verifyNoDataLoss())
+                .thenCompose(checked -> source.server().timeMillis())
+                .thenAccept(now -> {
+                    suspects.removeIf(suspect -> source.needsCopy(suspect.key())
+                            || suspect.expiry()
+                                    <= now + source.clockSkew(target).toleranceMillis()
+                            || (suspect.missing() && target.evicted() > 0));
+                    if (!suspects.isEmpty()) {
+                        Suspect first = suspects.get(0);
+                        throw new MoveException(
+                                "the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
+                                        + first.difference()
+                                        + " at " + target.server() + " (differences: " + suspects.size()
+                                        + "); check that no client writes there without a router");
+                    }
+                });
+    }
+}

@@ -1,0 +1,137 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.AsyncLoops.done;
+import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.wire.reply.RespConversions.fieldsOf;
+import static dev.clockwise.wire.reply.RespConversions.listOf;
+
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a stream page by page, including its consumer groups. */
+final class StreamChunkReader extends ChunkReader {
+    /** An entry needs its own XADD, so it costs more than a set member. */
+    private static final int ENTRY_COST_FACTOR = 4;
+
+    private final boolean withEntries;
+    private final Digest groups = new Digest();
+    private final Digest idmp = new Digest();
+    private final List<Value> groupNames = new ArrayList<>();
+    private final StreamCommands builder = new StreamCommands(key);
+    private @Nullable StreamId lastId;
+    private String from = "-";
+
+    private StreamChunkReader(CopyConnection server, BigKey size, boolean withEntries) {
+        super(server, size);
+        this.withEntries = withEntries;
+    }
+
+    static ChunkReader whole(CopyConnection server, BigKey size) {
+        return new StreamChunkReader(server, size, true);
+    }
+
+    /** Returns a reader that skips the entries and only computes {@link #untrackedDigest}. */
+    static ChunkReader groupsOnly(CopyConnection server, BigKey size) {
+        return new StreamChunkReader(server, size, false);
+    }
+
+    @Override
+    long groupsDigest() {
+        return groups.sum();
+    }
+
+    @Override
+    long untrackedDigest() {
+        return groups.sum() + idmp.sum();
+    }
+
+    @Override
+    CompletableFuture<List<byte[][]>> read(int elements) {
+        return lastId == null ? readMetadata() : readPage(1 + elements / ENTRY_COST_FACTOR, lastId);
+    }
+
+    private CompletableFuture<List<byte[][]>> readMetadata() {
+        List<byte[][]> commands = new ArrayList<>();
+        return query("XINFO", "STREAM", key)
+                .thenAccept(stream -> addCounters(fieldsOf(stream), commands))
+                .thenCompose(known -> query("XINFO", "GROUPS", key))
+                .thenCompose(all -> sequentially(listOf(all), group -> readGroup(fieldsOf(group), commands)))
+                .thenApply(ignored -> commands);
+    }
+
+    private void addCounters(Function<String, Value> stream, List<byte[][]> commands) {
+        if (!isInconsistent()) {
+            lastId = StreamId.parse(stream.apply("last-generated-id"));
+            groups.add(lastId);
+            idmp.add(stream.apply("idmp-duration"), stream.apply("idmp-maxsize"), stream.apply("iids-added"));
+            commands.addAll(builder.open(stream));
+        }
+    }
+
+    private CompletableFuture<Void> readGroup(Function<String, Value> group, List<byte[][]> commands) {
+        Value name = group.apply("name");
+        groupNames.add(name);
+        groups.add("group", name, group.apply("last-delivered-id"));
+        return query("XINFO", "CONSUMERS", key, name).thenAccept(consumers -> {
+            listOf(consumers)
+                    .forEach(consumer ->
+                            groups.add("consumer", name, fieldsOf(consumer).apply("name")));
+            commands.addAll(builder.group(group, listOf(consumers)));
+        });
+    }
+
+    /**
+     * Reads a page of entries and a page of each group's pending entries, and keeps the id range that all of them cover
+     * completely.
+     */
+    private CompletableFuture<List<byte[][]>> readPage(int count, StreamId last) {
+        List<Value> found = new ArrayList<>();
+        Map<Value, List<Value>> pending = new LinkedHashMap<>();
+        CompletableFuture<Void> range = withEntries
+                ? query("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> found.addAll(listOf(page)))
+                : done();
+        return range.thenCompose(read -> sequentially(
+                        groupNames,
+                        group -> query("XPENDING", key, group, from, last, count)
+                                .thenAccept(page -> pending.put(group, listOf(page)))))
+                .thenApply(read -> {
+                    StreamId end = Stream.concat(Stream.of(found), pending.values().stream())
+                            .filter(page -> page.size() == count)
+                            .map(page -> StreamId.of(page.get(count - 1)))
+                            .min(Comparator.naturalOrder())
+                            .orElse(StreamId.LAST);
+                    pending.replaceAll((group, page) -> upTo(end, page));
+                    List<byte[][]> commands = build(upTo(end, found), pending);
+                    from = "(" + end;
+                    setFinished(end.equals(StreamId.LAST));
+                    if (!hasMore()) {
+                        commands.addAll(builder.close());
+                    }
+                    return commands;
+                });
+    }
+
+    private static List<Value> upTo(StreamId end, List<Value> page) {
+        return page.stream()
+                .filter(item -> StreamId.of(item).compareTo(end) <= 0)
+                .toList();
+    }
+
+    private List<byte[][]> build(List<Value> found, Map<Value, List<Value>> pending) {
+        found.forEach(
+                entry -> content.add(StreamId.of(entry), listOf(listOf(entry).get(1))));
+        pending.forEach((group, page) -> page.stream()
+                .map(RespConversions::listOf)
+                .forEach(item -> groups.add(group, item.get(0), item.get(1), item.get(3))));
+        return builder.page(found, pending);
+    }
+}

@@ -1,0 +1,296 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.document.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+
+/**
+ * Deletes the keys that a move has left on servers that do not own them: the originals after a cutover, or the copies
+ * after a cancel. It runs only while no move is in progress (rule M9).
+ *
+ * <p>A cleaned server's fence is raised above the move's versions, which tells a later mover where cleanup is
+ * unfinished. If deleting might be unsafe, the keys are kept and a {@link MoveException} explains why.
+ */
+final class LeftoverRemover {
+    private static final int MAX_ATTEMPTS = 3;
+    private static final int MAX_RESTARTS = 20;
+    private static final String FORCE_HINT = ": check that before you use --force";
+
+    private final MoveJob job;
+    private final MovePublisher publisher;
+    private final MoveWaiter waiter;
+    private final Revision lastMoveRevision;
+    private final boolean afterCutover;
+    private final Topology current;
+    private final MovingKeys leaving;
+
+    /**
+     * The servers on which the operator allows deletes.
+     *
+     * @param named topologies whose servers are known to belong to the fleet
+     * @param forced whether to delete on any server, and without checking that the new owners still have the keys
+     */
+    record Trust(List<Topology> named, boolean forced) {
+        static Trust of(Topology... named) {
+            return new Trust(List.of(named), false);
+        }
+
+        private boolean covers(AsyncNodeClient client) {
+            String server = MovingKeys.server(client.node());
+            return forced
+                    || named.stream()
+                            .flatMap(topology -> topology.nodes().stream())
+                            .anyMatch(node -> MovingKeys.server(node).equals(server));
+        }
+    }
+
+    private LeftoverRemover(MoveJob job, Revision lastMoveRevision, boolean afterCutover) {
+        Topology next = lastMoveRevision.next().orElseThrow();
+        this.job = job;
+        this.publisher = job.publisher();
+        this.waiter = job.waiter();
+        this.lastMoveRevision = lastMoveRevision;
+        this.afterCutover = afterCutover;
+        this.current = afterCutover ? next : lastMoveRevision.topology();
+        MovingKeys moving = MovingKeys.of(lastMoveRevision.topology(), next)
+                .withCopies(lastMoveRevision.storedReplicas(), lastMoveRevision.nextStoredReplicas());
+        this.leaving = afterCutover ? moving : moving.reversed();
+    }
+
+    /** Deletes the originals after a cutover. If the key names are unknown, the targets first persist their data. */
+    static void removeOriginals(MoveJob job, Revision hold, KnownKeys known) {
+        new LeftoverRemover(job, hold, true).remove(known, fence -> true, Trust.of(hold.topology()));
+    }
+
+    /**
+     * Deletes the copies of a canceled move. If another mover made them, the server's fence must confirm that;
+     * otherwise the document might be one that no router follows, and the supposed copies would be live data.
+     */
+    static void removeCopies(MoveJob job, Revision lastMoveRevision) {
+        LongPredicate copiedTo =
+                fence -> job.stats().hasTouchedServers() || NodeClientFactory.wasFencedByMove(job.source(), fence);
+        new LeftoverRemover(job, lastMoveRevision, false)
+                .remove(
+                        KnownKeys.NONE,
+                        copiedTo,
+                        Trust.of(lastMoveRevision.next().orElseThrow()));
+    }
+
+    /** Finishes the removal after the last move, if the topology has not changed since. */
+    static void finishEarlier(MoveJob job, Revision stable, Trust trust) {
+        Optional<Revision> earlier = Optional.of(stable);
+        while (earlier.filter(revision -> isStableAt(revision, stable.topology()))
+                .isPresent()) {
+            earlier = job.publisher()
+                    .historyEntry(earlier.orElseThrow().version() - 1)
+                    .map(HistoryEntry::revision);
+        }
+        earlier.filter(lastMoveRevision -> stable.completes(lastMoveRevision)
+                        || (LastMove.equalIgnoringEpoch(lastMoveRevision.topology(), stable.topology())
+                                && lastMoveRevision.storedReplicas() == stable.storedReplicas()))
+                .map(lastMoveRevision -> new LeftoverRemover(job, lastMoveRevision, stable.completes(lastMoveRevision)))
+                .ifPresent(remover -> remover.remove(KnownKeys.NONE, remover.versionsOfMove(), trust));
+    }
+
+    static boolean isStableAt(Revision revision, Topology topology) {
+        return revision.state() == Revision.State.PLAIN && LastMove.equalIgnoringEpoch(revision.topology(), topology);
+    }
+
+    private LongPredicate versionsOfMove() {
+        long version = lastMoveRevision.version();
+        while (publisher
+                .historyEntry(version - 1)
+                .flatMap(entry -> entry.revision().next())
+                .isPresent()) {
+            version--;
+        }
+        long first = version;
+        return fence -> fence >= first && fence <= lastMoveRevision.version();
+    }
+
+    private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {
+        if (!leaving.isReplicated()) {
+            StrayKeyRemoval.requireNoCopies(current);
+        }
+        Participants participants = Participants.of(leaving).inSyncUnder(lastMoveRevision);
+        for (int tries = 1, restarts = 0; ; ) {
+            Revision stable = publisher.read();
+            if (!isStableAt(stable, current) || stable.storedReplicas() != leaving.copiesAfter()) {
+                throw new MoveException(publisher.describeChange(stable));
+            }
+            try (MoveConnections servers = new MoveConnections(job, stable, participants.inSyncUnder(stable))) {
+                new Attempt(servers, stable, trust, tries == MAX_ATTEMPTS).run(known, unfinished);
+                return;
+            } catch (MoveException e) {
+                // Routers publish a version for each step of a failover or rejoin. An interruption by one of those does
+                // not count as a failed attempt.
+                boolean superseded = stable.replication().isPresent()
+                        && !publisher.isCurrent(stable)
+                        && !waiter.isStopped()
+                        && restarts++ < MAX_RESTARTS;
+                if (!superseded && (!e.isRetryable() || tries++ == MAX_ATTEMPTS)) {
+                    throw e;
+                }
+                waiter.backOff(superseded ? restarts : tries - 1);
+            }
+        }
+    }
+
+    /** One cleanup attempt with its own connections. Here, "sources" have the leftovers and "targets" own the keys. */
+    private final class Attempt {
+        private final MoveConnections servers;
+        private final Revision stable;
+        private final Trust trust;
+        private final boolean lastTry;
+        private final Map<AsyncNodeClient, MoveException> unreachable;
+
+        private final List<String> skipReasons = new ArrayList<>();
+
+        Attempt(MoveConnections servers, Revision stable, Trust trust, boolean lastTry) {
+            this.servers = servers;
+            this.stable = stable;
+            this.trust = trust;
+            this.lastTry = lastTry;
+            this.unreachable = servers.unreachable();
+        }
+
+        void run(KnownKeys known, LongPredicate unfinished) {
+            List<AsyncNodeClient> holders = servers.sources().stream()
+                    .filter(client -> isReachable(client) && needsCleanup(client, unfinished))
+                    .toList();
+            boolean onlyCopies = afterCutover && leaving.copiesAfter() == 1;
+            // Check for data loss first, so that an operator sees it before using --force for another reason.
+            if (onlyCopies && !(holders.isEmpty() && skipReasons.isEmpty())) {
+                requireSafeCopy();
+            }
+            if (!holders.isEmpty()) {
+                servers.requireDistinctPrimaries(unreachable.keySet());
+                if (onlyCopies && known.equals(KnownKeys.NONE)) {
+                    waiter.setPeriodicTask(servers::keepAlive);
+                    new Durability(job).ensure(holders, servers.targets());
+                }
+                if (afterCutover) {
+                    waiter.setPeriodicTask(servers::keepAlive);
+                    new TargetReplicas(
+                                    job,
+                                    servers.targets().stream()
+                                            .filter(client -> !unreachable.containsKey(client))
+                                            .toList())
+                            .await();
+                }
+                deleteLeftovers(holders, known);
+            }
+            if (!skipReasons.isEmpty()) {
+                throw new MoveException(skipReasons.get(0));
+            }
+        }
+
+        /**
+         * Returns whether a server responds. An unreachable server outside the fleet is ignored, because it may have
+         * been retired.
+         */
+        private boolean isReachable(AsyncNodeClient holder) {
+            MoveException failure = unreachable.get(holder);
+            if (failure != null && trust.covers(holder)) {
+                skip(failure);
+            }
+            return failure == null;
+        }
+
+        private boolean needsCleanup(AsyncNodeClient holder, LongPredicate unfinished) {
+            long fence = waiter.await(holder.fence());
+            if (!unfinished.test(fence)) {
+                return false;
+            }
+            if (!trust.covers(holder)) { // another fleet can have the same fence
+                skipReasons.add(NodeClientFactory.hostAndPort(holder.node())
+                        + " is not in the fleet and may have another use now" + FORCE_HINT);
+                return false;
+            }
+            // An unreachable owner could be this same server under another address, unless the move's fence shows that
+            // this was already ruled out.
+            Optional<MoveException> failure =
+                    firstUnreachableOwner().filter(any -> !versionsOfMove().test(fence));
+            failure.ifPresent(this::skip);
+            return failure.isEmpty();
+        }
+
+        private Optional<MoveException> firstUnreachableOwner() {
+            return servers.targets().stream()
+                    .filter(unreachable::containsKey)
+                    .findFirst()
+                    .map(unreachable::get);
+        }
+
+        private void skip(MoveException failure) {
+            if (failure.isRetryable() && !lastTry) {
+                throw failure;
+            }
+            skipReasons.add(String.valueOf(failure.getMessage()));
+        }
+
+        /**
+         * Verifies that each new owner still has the hold's fence. A restart or flush erases it, and a rewritten fence
+         * has a later version.
+         */
+        private void requireSafeCopy() {
+            firstUnreachableOwner().ifPresent(failure -> {
+                job.stats().keepOriginals();
+                throw failure;
+            });
+            for (AsyncNodeClient owner : servers.targets()) {
+                if (!trust.forced() && !waiter.await(owner.hasFenceSinceRestart(lastMoveRevision.version()))) {
+                    job.stats().keepOriginals();
+                    throw new MoveException("node " + owner.node().quotedId()
+                            + " seems to have been restarted, flushed or failed over" + FORCE_HINT);
+                }
+            }
+        }
+
+        private void deleteLeftovers(List<AsyncNodeClient> holders, KnownKeys known) {
+            job.stats().beginStep(Step.REMOVE);
+            List<AsyncNodeClient> owners = afterCutover ? servers.targets() : List.of();
+            waiter.awaitAll(owners, client -> client.execute("PING"));
+            publisher.read(); // from now on, other topology changes can detect this mover by its connections
+            AtomicLong deleted = new AtomicLong();
+            waiter.setPeriodicTask(() -> {
+                job.stats().addRemoved(deleted.getAndSet(0));
+                publisher.requireCurrent(stable);
+                servers.keepAlive();
+            });
+            try {
+                servers.deleteLeavingKeys(holders, leaving, known, stable, batch -> {
+                    deleted.addAndGet(batch);
+                    owners.forEach(LeftoverRemover::requireConnected);
+                });
+            } finally {
+                job.stats().addRemoved(deleted.getAndSet(0));
+            }
+            // While originals remain, the new owners must keep the hold's fence.
+            waiter.awaitAll(
+                    holders.stream()
+                            .filter(client -> skipReasons.isEmpty() || !owners.contains(client))
+                            .toList(),
+                    client -> client.raiseFence(stable.version()));
+        }
+    }
+
+    private static void requireConnected(AsyncNodeClient owner) {
+        if (owner.isBroken()) {
+            throw MoveException.retryable(
+                    "the connection to node " + owner.node().quotedId() + " was lost");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.copy.KeyDeleter;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.route.Notifications;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.RespConversions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/**
+ * One connection to each server of a move. They are opened at the start and kept open, because the hold's fence would
+ * reject a new connection with the move's starting version.
+ */
+final class MoveConnections implements AutoCloseable {
+    private final MoveJob job;
+    private final NodeClientFactory nodes;
+    private final Participants participants;
+    private final Map<String, AsyncNodeClient> clients = new LinkedHashMap<>();
+
+    MoveConnections(MoveJob job, Revision revision, Participants participants) {
+        this.job = job;
+        this.nodes = job.nodesUnder(revision);
+        this.participants = participants;
+        participants.all().forEach(node -> clients.put(MovingKeys.server(node), nodes.newClient(node)));
+    }
+
+    Participants participants() {
+        return participants;
+    }
+
+    NodeClientFactory nodes() {
+        return nodes;
+    }
+
+    List<AsyncNodeClient> all() {
+        return List.copyOf(clients.values());
+    }
+
+    List<AsyncNodeClient> sources() {
+        return connectionTo(participants.sources());
+    }
+
+    List<AsyncNodeClient> targets() {
+        return connectionTo(participants.targets());
+    }
+
+    AsyncNodeClient connectionTo(Node node) {
+        return Objects.requireNonNull(clients.get(MovingKeys.server(node)));
+    }
+
+    private List<AsyncNodeClient> connectionTo(List<Node> subset) {
+        return subset.stream().map(this::connectionTo).toList();
+    }
+
+    /** Pings all servers, and returns the failure of each one that does not respond. */
+    Map<AsyncNodeClient, MoveException> unreachable() {
+        Map<AsyncNodeClient, MoveException> failures = new ConcurrentHashMap<>();
+        job.waiter()
+                .awaitAll(
+                        all(),
+                        client -> client.execute("PING").handle((pong, error) -> {
+                            if (error != null && error.getCause() instanceof MoveException failure) {
+                                failures.put(client, failure);
+                            }
+                            return client;
+                        }));
+        return failures;
+    }
+
+    /**
+     * Verifies that the servers are distinct primaries. Call this before deleting, so that a delete cannot reach the
+     * key's owner through an alias or replication.
+     */
+    void requireDistinctPrimaries(Set<AsyncNodeClient> except) {
+        List<AsyncNodeClient> all =
+                all().stream().filter(client -> !except.contains(client)).toList();
+        List<String> runIds = job.waiter().awaitAll(all, client -> client.infoField("server", "run_id"));
+        List<String> roles = job.waiter().awaitAll(all, client -> client.infoField("replication", "role"));
+        for (int i = 0; i < all.size(); i++) {
+            StrayKeyRemoval.requirePrimary(all.get(i).node(), roles.get(i));
+            int first = runIds.indexOf(runIds.get(i));
+            if (first != i) {
+                throw new MoveException(
+                        NodeClientFactory.hostAndPort(all.get(first).node()) + " and "
+                                + NodeClientFactory.hostAndPort(all.get(i).node())
+                                + " are the same server: use one address for it");
+            }
+        }
+    }
+
+    /**
+     * Deletes the keys that a move takes off the given servers. Other keys, including stray ones, are kept.
+     *
+     * @param revision deletion stops as soon as a newer revision is seen
+     * @param deleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
+     */
+    void deleteLeavingKeys(
+            List<AsyncNodeClient> subset,
+            MovingKeys leaving,
+            KnownKeys known,
+            Revision revision,
+            LongConsumer deleted) {
+        job.waiter().awaitAll(subset, client -> {
+            String server = MovingKeys.server(client.node());
+            Predicate<byte[]> shouldDelete =
+                    key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
+            Throttle throttle = job.options().throttle();
+            return known.at(client.node())
+                    .map(keys -> KeyDeleter.remove(nodes, client, keys, shouldDelete, throttle, deleted))
+                    .orElseGet(() -> KeyDeleter.remove(nodes, client, shouldDelete, throttle, deleted));
+        });
+        job.publisher().requireCurrent(revision);
+    }
+
+    /**
+     * Publishes the cutover marker for keyspace notification filters. Errors are ignored, because the preflight check
+     * reports missing permissions.
+     */
+    void announceCutover(long holdVersion) {
+        byte[][] arguments = RespConversions.command("PUBLISH", Notifications.CUTOVER_CHANNEL, holdVersion);
+        job.waiter().awaitAll(all(), client -> client.send(arguments));
+    }
+
+    /** Pings all servers, which may otherwise close idle connections. */
+    void keepAlive() {
+        for (AsyncNodeClient client : clients.values()) {
+            CompletableFuture<?> unused = client.execute("PING"); // a failure surfaces with the next command
+        }
+    }
+
+    @Override
+    public void close() {
+        job.waiter().setPeriodicTask(() -> {});
+        job.waiter().awaitIgnoringStop(nodes.abort());
+    }
+}

@@ -1,0 +1,45 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.time.Duration;
+import java.time.Instant;
+
+/** The state that all steps of one {@link Mover} operation share. */
+record MoveJob(
+        TopologySource source,
+        Environment environment,
+        MoveOptions options,
+        MoveWaiter waiter,
+        MoveStats stats,
+        MovePublisher publisher) {
+
+    static MoveJob of(TopologySource source, Environment environment, MoveOptions options, MoveWaiter waiter) {
+        MoveStats stats = new MoveStats(options.progress(), waiter);
+        return new MoveJob(
+                source,
+                environment,
+                options,
+                waiter,
+                stats,
+                new MovePublisher(source, options.command(), waiter, stats));
+    }
+
+    /**
+     * Returns the deadline for a hold or pause that starts now and needs the given time. Routers may abort it after
+     * that.
+     */
+    Instant deadlineFor(Duration work) {
+        return waiter.now().plusMillis(work.plus(options.maxHold()).toMillis());
+    }
+
+    MoveJob withoutForce() {
+        return new MoveJob(source, environment, options.withForce(false), waiter, stats, publisher);
+    }
+
+    NodeClientFactory nodesUnder(Revision revision) {
+        return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodes());
+    }
+}

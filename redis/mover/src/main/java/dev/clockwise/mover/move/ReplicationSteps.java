@@ -1,0 +1,149 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.copy.ThrottledPacer;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.router.replication.ReplicationException;
+import dev.clockwise.router.replication.Resync;
+import dev.clockwise.router.replication.RouterList;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/** Runs replication protocol operations over a mover's connections. Failures are thrown as {@link MoveException}. */
+final class ReplicationSteps {
+
+    /** A current router reports itself at each server once a second. */
+    private static final int ROUTER_POLLS = 30;
+
+    private static final Duration ROUTER_POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final MoveJob job;
+    private final MoveConnections servers;
+
+    ReplicationSteps(MoveJob job, MoveConnections servers) {
+        this.job = job;
+        this.servers = servers;
+    }
+
+    /** Returns the incarnation of each server by address, assigning new ones as needed. */
+    Map<String, Incarnation> claimIncarnations(Revision revision) {
+        Map<String, String> published = new HashMap<>();
+        revision.replication().stream()
+                .flatMap(section -> section.members().stream())
+                .forEach(member -> revision.topology()
+                        .node(member.id())
+                        .ifPresent(node -> published.put(MovingKeys.server(node), member.incarnation())));
+        List<AsyncNodeClient> clients = servers.all();
+        List<Incarnation> claimed = job.waiter()
+                .awaitAll(
+                        clients,
+                        client -> inLoop(
+                                AsyncNodeClient.describe(client.node()) + " failed: ",
+                                () -> Incarnation.claim(
+                                        client.withRawErrors(),
+                                        published.getOrDefault(MovingKeys.server(client.node()), ""),
+                                        job.environment().random())));
+        Map<String, Incarnation> byServer = new HashMap<>();
+        for (int i = 0; i < clients.size(); i++) {
+            byServer.put(MovingKeys.server(clients.get(i).node()), claimed.get(i));
+        }
+        return byServer;
+    }
+
+    /**
+     * Fails if a router of release 1.0 is connected, because it cannot copy between servers with different DUMP
+     * formats.
+     */
+    void requireCurrentRouters() {
+        List<String> outdated = List.of();
+        for (int tries = 0; tries < ROUTER_POLLS; tries++) {
+            AsyncNodeClient client = servers.sources().get(0);
+            outdated = job.waiter()
+                    .await(inLoop("", () -> RouterList.fetch(client.withRawErrors())))
+                    .outdated();
+            if (outdated.isEmpty()) {
+                return;
+            }
+            job.waiter().pause(ROUTER_POLL_INTERVAL);
+        }
+        throw new MoveException("the servers have different DUMP formats, and router " + Formatting.list(outdated, 3)
+                + " runs an older release that cannot copy between them: upgrade it first");
+    }
+
+    /** Copies the keys that new or joining replicas lack (rule K12). Fails if the topology changes in the meantime. */
+    void resync(Membership membership, Resync.OnLoss onLoss) {
+        Resync resync = new Resync(
+                membership,
+                holder -> servers.connectionTo(holder.node()).withRawErrors(),
+                new ThrottledPacer(servers.nodes(), job.options().throttle()),
+                onLoss);
+        // The resync scans each server as a target, and then as a source.
+        long toScan = 2
+                * job.waiter().awaitAll(servers.all(), client -> client.execute("DBSIZE")).stream()
+                        .mapToLong(keys -> Long.parseLong(keys.toString()))
+                        .sum();
+        long start = job.waiter().nanoTime();
+        Runnable report = () -> job.stats()
+                .recordCopyProgress(progress(resync, toScan, job.waiter().since(start)));
+        job.waiter().setPeriodicTask(() -> {
+            report.run();
+            job.publisher().requireCurrent(membership.revision());
+            servers.keepAlive();
+        });
+        job.waiter().await(inLoop("", resync::run));
+        report.run();
+        job.waiter().setPeriodicTask(servers::keepAlive);
+    }
+
+    private static CopyProgress progress(Resync resync, long toScan, Duration spent) {
+        double fractionDone = Math.min(1, (1.0 + resync.scanned()) / (1.0 + toScan));
+        Duration remaining = Duration.ofMillis((long) (spent.toMillis() * (1 - fractionDone) / fractionDone));
+        long expected = fractionDone > 0.5 ? (long) (resync.keys() / (2 * fractionDone - 1)) : resync.keys();
+        return new CopyProgress(resync.keys(), resync.bytes(), expected, 0, remaining, remaining.multipliedBy(2), 0);
+    }
+
+    /** Raises the version at all servers, so that they refuse older copies. */
+    void enterVersion(Membership membership) {
+        job.waiter()
+                .awaitAll(
+                        membership.holders().stream()
+                                .filter(Holder::receivesWrites)
+                                .toList(),
+                        holder -> inLoop(
+                                "",
+                                () -> Incarnation.verify(
+                                        servers.connectionTo(holder.node()).withRawErrors(), membership, holder)));
+    }
+
+    private <T> CompletableFuture<T> inLoop(String subject, Supplier<CompletableFuture<T>> step) {
+        return servers.nodes().inLoop(step).exceptionally(error -> {
+            Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+            if (cause instanceof MoveException moveError) {
+                throw moveError;
+            }
+            ReplicationException failed = ReplicationException.of(error);
+            throw switch (failed.kind()) {
+                case NEWER_VERSION ->
+                    MoveException.retryable("a server has seen a newer topology (" + failed.text()
+                            + "); only if clockwise topology history lacks that version, the server is from another fleet: then send it DEL "
+                            + ReservedKeys.REPLICATION + " "
+                            + ReservedKeys.REPLICATION + ":floors");
+                case REFUSED -> new MoveException(subject + failed.text());
+                default -> MoveException.retryable(subject + failed.text());
+            };
+        });
+    }
+}

@@ -1,0 +1,59 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A mover process that is still deleting leftover keys. It may see a new topology later than the routers do, and delete
+ * keys that they have written. A new move fences it out, but any other topology change must wait for it.
+ *
+ * @param node a node that the mover is connected to
+ * @param address the mover's client address
+ * @param process the mover's process id
+ */
+public record RunningCleanup(Node node, String address, String process) {
+    /** Nodes are queried only if one of this many recent versions belongs to a move. */
+    private static final int RECENT_VERSIONS = 4;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern PROCESS = Pattern.compile(ClientName.MOVER_PREFIX + "(\\d+)");
+
+    /** Looks for a running cleanup on the nodes of the next topology, skipping unreachable nodes. */
+    public static Optional<RunningCleanup> find(Topology next, TopologySource source) {
+        Revision current = source.current();
+        if (current.next().isPresent()
+                || source.history(current.version() - RECENT_VERSIONS, current.version()).stream()
+                        .allMatch(entry -> entry.revision().next().isEmpty())) {
+            return Optional.empty();
+        }
+        List<RunningCleanup> found = new CopyOnWriteArrayList<>();
+        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), current.version(), options -> options)) {
+            BlockingNodeClient.forEachConcurrently(next.nodes(), node -> {
+                try (BlockingNodeClient connection = new BlockingNodeClient(nodes, node, TIMEOUT.toNanos())) {
+                    for (ClientEntry client : connection.clients()) {
+                        Matcher process = PROCESS.matcher(client.name().owner());
+                        if (process.lookingAt()) {
+                            found.add(new RunningCleanup(node, client.address(), process.group(1)));
+                        }
+                    }
+                } catch (MoveException ignored) {
+                    // A dead node must not block a topology change.
+                }
+            });
+        }
+        return found.stream().findFirst();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.route.Notifications;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The commands of a move that a server forbids. They are probed inside a discarded transaction, so none is executed.
+ *
+ * @param known false if the server rejects MULTI
+ * @param missing the required commands that the ACL forbids
+ * @param removed the required commands that the server does not have
+ * @param maySave whether {@code BGSAVE} is allowed
+ * @param mayAnnounce whether the cutover announcement channel is allowed
+ * @param mayUnblock whether {@code CLIENT UNBLOCK} is allowed
+ */
+record MovePermissions(
+        boolean known,
+        List<String> missing,
+        List<String> removed,
+        boolean maySave,
+        boolean mayAnnounce,
+        boolean mayUnblock) {
+
+    private static final String COMMON_COMMANDS = """
+            CLIENT LIST, CLIENT KILL ID 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
+            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
+    private static final String TARGET_COMMANDS = COMMON_COMMANDS + ", MSET k v, RESTORE k 0 v";
+
+    /** Adds the commands of {@code node.lua} and of a resync. With replication, every server is a target. */
+    private static final String REPLICATION_COMMANDS = TARGET_COMMANDS
+            + ", EVALSHA s 0, PERSIST k, HGET k f, HMGET k f, HGETALL k, HLEN k, HSET k f v, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
+
+    static MovePermissions of(BlockingNodeClient client, boolean isTarget, boolean replicated) {
+        try {
+            client.call("MULTI");
+        } catch (MoveException noTransactions) {
+            return new MovePermissions(false, List.of(), List.of(), true, true, true);
+        }
+        Map<String, CompletableFuture<String>> replies = new LinkedHashMap<>();
+        for (String command :
+                (replicated ? REPLICATION_COMMANDS : isTarget ? TARGET_COMMANDS : COMMON_COMMANDS).split(",\\s", -1)) {
+            replies.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
+        }
+        CompletableFuture<String> save = queue(client, "BGSAVE");
+        CompletableFuture<String> unblock = queue(client, "CLIENT UNBLOCK 0");
+        CompletableFuture<String> announce = queue(client, "PUBLISH " + Notifications.CUTOVER_CHANNEL + " 0");
+        CompletableFuture<String> listen = queue(client, "SUBSCRIBE " + Notifications.CUTOVER_CHANNEL);
+        CompletableFuture<String> state = replicated
+                ? queue(client, "UNLINK " + String.join(" ", ReservedKeys.ALL))
+                : CompletableFuture.completedFuture("");
+        client.call("DISCARD");
+        List<String> removed = replies.entrySet().stream()
+                .filter(entry -> entry.getValue().join().matches(".*unknown (sub)?command.*"))
+                .map(Map.Entry::getKey)
+                .toList();
+        replies.values().removeIf(reply -> !reply.join().contains("no permissions to run"));
+        if (state.join().contains("no permissions to access")) {
+            replies.put("the keys " + ReservedKeys.REPLICATION + "*", state);
+        }
+        return new MovePermissions(
+                true,
+                List.copyOf(replies.keySet()),
+                removed,
+                isAllowed(save),
+                isAllowed(announce) && isAllowed(listen),
+                isAllowed(unblock));
+    }
+
+    private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {
+        return client.async().execute(List.of(command.split(" ", -1))).handle((queued, error) -> String.valueOf(error));
+    }
+
+    private static boolean isAllowed(CompletableFuture<String> reply) {
+        return !reply.join().matches(".*(NOPERM|unknown (sub)?command).*");
+    }
+}

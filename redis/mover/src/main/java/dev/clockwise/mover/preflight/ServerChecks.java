@@ -1,0 +1,302 @@
+package dev.clockwise.mover.preflight;
+
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Derives preflight findings from the {@link ServerSurvey} of each server, without contacting any. Single-use. */
+final class ServerChecks {
+
+    private static final int MAX_LISTED = 3;
+
+    private final Revision current;
+    private final MovingKeys moving;
+    private final List<ServerSurvey> sources;
+    private final List<ServerSurvey> targets;
+    private final Predicate<Node> wasInFleet;
+    private final Supplier<Optional<String>> dataLossRisk;
+    private final List<PreflightFinding> findings = new ArrayList<>();
+
+    /** Creates the checks. {@code wasInFleet} returns whether a recent topology includes a node's server. */
+    ServerChecks(
+            Revision current,
+            MovingKeys moving,
+            List<ServerSurvey> sources,
+            List<ServerSurvey> targets,
+            Predicate<Node> wasInFleet,
+            Supplier<Optional<String>> dataLossRisk) {
+        this.current = current;
+        this.moving = moving;
+        this.sources = sources;
+        this.targets = targets;
+        this.wasInFleet = wasInFleet;
+        this.dataLossRisk = dataLossRisk;
+    }
+
+    List<PreflightFinding> run() {
+        List<ServerSurvey> all =
+                Stream.concat(sources.stream(), targets.stream()).distinct().toList();
+        all.forEach(this::checkServerType);
+
+        if (findings.isEmpty()) { // otherwise, further findings may only be symptoms of a wrong address
+            checkRouters(all);
+            all.forEach(this::checkDirectClients);
+            findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
+            findings.addAll(checkWholeKeys(sources.stream()
+                    .flatMap(source -> source.keys().bigToCopy().stream())
+                    .map(big -> moving.isReplicated() ? ReplicaChecks.asCopied(big) : big)
+                    .toList()));
+            if (moving.isReplicated()) {
+                findings.addAll(ReplicaChecks.checkServers(moving, all, targets));
+            }
+            for (ServerSurvey target : targets) {
+                if (!moving.isReplicated()) {
+                    checkVersions(target);
+                }
+                checkMemory(target);
+                checkSettings(target);
+                checkConflictingKeys(target);
+            }
+        }
+        return findings;
+    }
+
+    private void checkServerType(ServerSurvey server) {
+        if (server.versionNumber() < 602) {
+            add(REFUSED, "version", server + " must be Redis 6.2 or newer (was " + server.version() + "): upgrade it");
+        }
+        if (server.number("cluster_enabled") == 1) {
+            findings.add(clusterNodeFinding(server.node()));
+        }
+        if (!server.text("role").equals("master")) {
+            add(REFUSED, "replica", server + " is a replica: give it the address of a primary");
+        }
+        List<String> databases = server.info().fields().keySet().stream()
+                .filter(field -> field.matches("db[1-9][0-9]*"))
+                .sorted()
+                .map(database -> database + " (" + Formatting.plural(server.number(database), "key") + ")")
+                .toList();
+        if (!databases.isEmpty()) {
+            add(
+                    REFUSED,
+                    "databases",
+                    server + " uses " + Formatting.list(databases, 16)
+                            + ", and only db0 can move: bring those keys to another server first");
+        }
+        if (!server.permissions().removed().isEmpty()) {
+            add(
+                    REFUSED,
+                    "rights",
+                    server + " does not support "
+                            + String.join(", ", server.permissions().removed())
+                            + ": the provider or rename-command has disabled it, and no ACL can enable it; see"
+                            + " \"Managed services\" in docs/router.md");
+        }
+        if (!server.permissions().missing().isEmpty()) {
+            add(
+                    REFUSED,
+                    "rights",
+                    server + " forbids "
+                            + String.join(", ", server.permissions().missing())
+                            + ": allow that for the user in its address");
+        }
+    }
+
+    static PreflightFinding clusterNodeFinding(Node node) {
+        return new PreflightFinding(
+                REFUSED,
+                "cluster",
+                "node " + node.quotedId()
+                        + " is part of a Redis Cluster: name a standalone server, or move the cluster with -t"
+                        + " cluster://HOST:PORT");
+    }
+
+    private void checkRouters(List<ServerSurvey> all) {
+        Set<String> sourceRouters = new TreeSet<>();
+        sources.forEach(source -> source.routers().forEach(router -> sourceRouters.add(router.name())));
+        Set<String> foreign = new TreeSet<>();
+        Set<String> behind = new TreeSet<>();
+        for (ServerSurvey server : all) {
+            long nodes = nodesAt(server);
+            for (ConnectedRouters.RouterEntry router : server.routers()) {
+                String name = router.name() + " on " + router.host();
+                // Ignore DIFFERENT for a server that backs several nodes, and AHEAD while another mover is running.
+                boolean differs = (router.state() == ConnectedRouters.State.DIFFERENT && nodes == 1)
+                        || (router.state() == ConnectedRouters.State.AHEAD
+                                && current.next().isEmpty());
+                if (nodes == 0 ? !sourceRouters.contains(router.name()) : differs) {
+                    foreign.add(name);
+                } else if (nodes > 0 && router.state() == ConnectedRouters.State.BEHIND) {
+                    behind.add(name);
+                }
+            }
+        }
+        if (!foreign.isEmpty()) {
+            add(
+                    RISK,
+                    "routers",
+                    "another topology is served at these servers, by " + listed(foreign)
+                            + ": check the addresses, and name the file or store that the routers follow");
+        }
+        if (!behind.isEmpty()) {
+            add(
+                    WARNING,
+                    "routers",
+                    "version " + current.version() + " has not reached " + listed(behind)
+                            + ": see clockwise topology routers; routers must follow this same file or store");
+        }
+        if (!sources.isEmpty()
+                && all.stream().allMatch(server -> server.routers().isEmpty())) {
+            add(WARNING, "routers", "no router is connected: make sure that all clients will use the new topology");
+        }
+    }
+
+    /** Returns the number of active nodes that currently point to this server. */
+    private long nodesAt(ServerSurvey server) {
+        String address = MovingKeys.server(server.node());
+        return current.topology().nodes().stream()
+                .filter(node -> node.isActive() && MovingKeys.server(node).equals(address))
+                .count();
+    }
+
+    private void checkDirectClients(ServerSurvey server) {
+        if (!server.directClients().isEmpty()) {
+            add(
+                    RISK,
+                    "clients",
+                    server + " has clients that bypass the routers, " + listed(server.directClients())
+                            + ": stop them, or they lose the keys that move");
+        }
+    }
+
+    /** Reports big keys that must be copied with one command, which blocks all clients of both servers. */
+    static List<PreflightFinding> checkWholeKeys(List<BigKey> big) {
+        return big.stream()
+                .filter(BigKey::whole)
+                .max(Comparator.comparing(BigKey::bytes))
+                .map(largest -> largest.sizeError()
+                        .map(reason -> new PreflightFinding(REFUSED, "whole-keys", reason))
+                        .orElseGet(() -> new PreflightFinding(
+                                WARNING,
+                                "whole-keys",
+                                "some big keys can only be copied whole, and all clients of both servers wait for that: about "
+                                        + Formatting.count(largest.copyTime().toMillis()) + " ms for "
+                                        + largest.name())))
+                .stream()
+                .toList();
+    }
+
+    private void checkVersions(ServerSurvey target) {
+        anySource(source -> !target.canRestoreFrom(source))
+                .ifPresent(source -> add(
+                        WARNING,
+                        "version",
+                        target + " is " + target.version() + " and may reject the DUMP format of " + source.version()
+                                + " (" + source
+                                + "): collections would then be copied by elements, which is slower, and a"
+                                + " key that uses an unsupported feature would cancel the move"));
+    }
+
+    private void checkMemory(ServerSurvey target) {
+        long incomingBytes = sources.stream()
+                .mapToLong(source -> source.keys().bytesTo(target.node()))
+                .sum();
+        if (incomingBytes == 0 && moving.isReplicated()) {
+            return;
+        }
+        long needed = target.number("used_memory") - target.keys().conflictingBytes() + incomingBytes;
+        String limit = target.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
+        long limitBytes = target.number(limit);
+        if (limitBytes > 0 && needed > 0.9 * limitBytes) {
+            boolean caches = target.evicts() && sources.stream().allMatch(ServerSurvey::isCache);
+            add(
+                    needed > limitBytes && !caches ? RISK : WARNING,
+                    "memory",
+                    target + " needs about " + Formatting.bytes(needed) + ", and its " + limit + " is "
+                            + Formatting.bytes(limitBytes)
+                            + (target.evicts() ? ", where it evicts keys" : ", where writes fail")
+                            + ": give it more memory, or fewer keys");
+        } else if (target.text("maxmemory").equals("0")) {
+            add(
+                    WARNING,
+                    "memory",
+                    target + " has no maxmemory, so only its machine or container limits the "
+                            + Formatting.bytes(needed) + " that it needs: set maxmemory");
+        }
+    }
+
+    /** Checks that a target has the same eviction, persistence, replicas and functions as the sources. */
+    private void checkSettings(ServerSurvey target) {
+        anySource(source -> source.evicts() != target.evicts() || source.isCache() != target.isCache())
+                .ifPresent(source -> add(
+                        WARNING,
+                        "eviction",
+                        target + " " + describeEviction(target) + ", but " + source + " " + describeEviction(source)
+                                + ": use the same maxmemory settings on both"));
+        anySource(source -> Objects.equals(source.saves(), true) && Objects.equals(target.saves(), false))
+                .ifPresent(source -> add(
+                        WARNING,
+                        "persistence",
+                        target + " saves nothing to disk, but " + source
+                                + " does: set appendonly or save, or a restart loses the keys"));
+        anySource(source -> source.number("connected_slaves") > 0 && target.number("connected_slaves") == 0)
+                .ifPresent(source ->
+                        add(WARNING, "replica", target + " has no replica, but " + source + " has: give it one"));
+        anySource(source -> source.number("number_of_libraries") > target.number("number_of_libraries"))
+                .ifPresent(source -> add(
+                        WARNING,
+                        "functions",
+                        target + " has fewer function libraries than " + source
+                                + ": copy them by FUNCTION DUMP and FUNCTION RESTORE"));
+    }
+
+    private static String describeEviction(ServerSurvey server) {
+        return server.evicts() ? "evicts by " + server.text("maxmemory_policy") : "never evicts";
+    }
+
+    private void checkConflictingKeys(ServerSurvey target) {
+        long conflicting = target.keys().conflictingKeys();
+        String deletes = "the move deletes " + (target.keys().isComplete() ? "" : "about ")
+                + Formatting.plural(conflicting, "key") + " at " + target;
+        if ((conflicting > 0 || !target.keys().isComplete()) && !wasInFleet.test(target.node())) {
+            add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
+        } else if (conflicting > 0) {
+            Optional<String> reason = dataLossRisk.get();
+            if (reason.isPresent()) {
+                add(RISK, "not-empty", deletes + ", which may be the only copies, because " + reason.get());
+            } else {
+                add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
+            }
+        }
+    }
+
+    private Optional<ServerSurvey> anySource(Predicate<ServerSurvey> filter) {
+        return sources.stream().filter(filter).findFirst();
+    }
+
+    private static String listed(Collection<String> names) {
+        return Formatting.list(List.copyOf(names), MAX_LISTED);
+    }
+
+    private void add(PreflightFinding.Level level, String name, String text) {
+        findings.add(new PreflightFinding(level, name, text));
+    }
+}

@@ -1,0 +1,159 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.resp.Value;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one server before a move.
+ *
+ * @param info the reply to {@code INFO}
+ * @param saves whether persistence is enabled; null if unknown
+ * @param dumpFormat the {@code DUMP} format version; 0 if unknown or if keys are not replicated
+ * @param permissions the commands that the server forbids
+ * @param directClients the addresses of clients that access keys without a router
+ */
+record ServerSurvey(
+        Node node,
+        InfoReply info,
+        @Nullable Boolean saves,
+        int dumpFormat,
+        MovePermissions permissions,
+        List<ConnectedRouters.RouterEntry> routers,
+        List<String> directClients,
+        KeySample keys) {
+
+    private static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
+
+    /** The commands that {@code CLIENT LIST} shows for monitoring tools, Sentinels and subscribers. */
+    private static final Pattern KEYLESS_COMMANDS =
+            Pattern.compile("NULL|auth|hello|ping|info|config|client|command|slowlog"
+                    + "|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
+
+    static ServerSurvey of(
+            BlockingNodeClient connection,
+            Revision current,
+            MovingKeys moving,
+            Participants participants,
+            boolean allKeys) {
+        boolean isTarget = participants.targets().stream()
+                .map(MovingKeys::server)
+                .anyMatch(MovingKeys.server(connection.node())::equals);
+        InfoReply info = connection.await("INFO", connection.async().info("default"));
+        MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated());
+        KeySample keys = new KeySample(connection, moving, participants, info.number("db0"));
+        List<ClientEntry> clients = List.of();
+        if (permissions.missing().isEmpty() && info.number("cluster_enabled") == 0) {
+            clients = connection.clients();
+            keys.scan(info.number("used_memory_dataset"), allKeys);
+        }
+        return new ServerSurvey(
+                connection.node(),
+                info,
+                saves(connection, info),
+                moving.isReplicated() ? dumpFormat(connection) : 0,
+                permissions,
+                List.copyOf(ConnectedRouters.parse(clients, connection.node(), current)
+                        .values()),
+                directClients(clients),
+                keys);
+    }
+
+    private static @Nullable Boolean saves(BlockingNodeClient connection, InfoReply info) {
+        try {
+            return info.number("aof_enabled") == 1
+                    || connection.call("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
+        } catch (MoveException managedServer) {
+            return null;
+        }
+    }
+
+    /**
+     * Reads the format version from FUNCTION DUMP, which needs no key. The payload ends with a 2-byte version and an
+     * 8-byte checksum.
+     */
+    private static int dumpFormat(BlockingNodeClient connection) {
+        try {
+            byte[] bytes =
+                    connection.call("FUNCTION", "DUMP") instanceof Value.Text payload ? payload.bytes() : new byte[0];
+            int offset = bytes.length - 10;
+            return offset < 0 ? 0 : Byte.toUnsignedInt(bytes[offset]) | (Byte.toUnsignedInt(bytes[offset + 1]) << 8);
+        } catch (MoveException oldOrManagedServer) {
+            return 0;
+        }
+    }
+
+    private static List<String> directClients(List<ClientEntry> clients) {
+        return clients.stream()
+                .filter(client -> !client.command().isEmpty())
+                .filter(client ->
+                        !CLOCKWISE_CLIENT_NAME.matcher(client.name().toString()).matches())
+                .filter(client -> !client.hasFlag('S') && !client.hasFlag('M')) // replication
+                .filter(client -> !KEYLESS_COMMANDS.matcher(client.command()).matches())
+                .map(client -> client.address() + " (" + client.command() + ")")
+                .toList();
+    }
+
+    /** Returns the first number in an INFO field, or 0. */
+    long number(String field) {
+        return info.number(field);
+    }
+
+    String text(String field) {
+        return info.text(field);
+    }
+
+    /** Returns whether persistence is enabled or unknown. */
+    boolean maySave() {
+        return saves == null || saves;
+    }
+
+    boolean evicts() {
+        return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
+    }
+
+    /** Returns whether the server may evict keys that have no expiry. */
+    boolean isCache() {
+        return evicts() && text("maxmemory_policy").startsWith("allkeys-");
+    }
+
+    String version() {
+        return info.product();
+    }
+
+    /**
+     * Returns whether this server is certain to accept the other's {@code DUMP}. Valkey reports itself as Redis 7.2,
+     * and has its own format from version 9.
+     */
+    boolean canRestoreFrom(ServerSurvey other) {
+        long valkey = other.number("valkey_version");
+        return versionNumber() >= other.versionNumber() && (valkey < 9 || number("valkey_version") >= valkey);
+    }
+
+    /** Returns the Redis version as a number, such as 602 for 6.2. */
+    int versionNumber() {
+        Matcher version = Pattern.compile("([0-9]{1,3})\\.([0-9]{1,3})").matcher(text("redis_version"));
+        return version.find() ? 100 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2)) : 0;
+    }
+
+    @Override
+    public String toString() {
+        return name(node);
+    }
+
+    static String name(Node node) {
+        return "node " + node.quotedId() + " at " + NodeClientFactory.hostAndPort(node);
+    }
+}

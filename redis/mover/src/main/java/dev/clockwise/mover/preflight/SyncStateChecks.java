@@ -1,0 +1,94 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.KeyShares;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Checks whether a move is safe while some nodes are out of sync. Used by both the preflight check and the mover. */
+public final class SyncStateChecks {
+    private static final String FINDING_NAME = "not-in-sync";
+
+    private SyncStateChecks() {}
+
+    /** Returns the findings for a move from a topology with this replication section to another topology. */
+    public static List<PreflightFinding> check(Topology before, Replication section, Topology after) {
+        List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
+        Set<String> absentServers = servers(before, section.notInSync().stream());
+        List<Member> all =
+                active.stream().map(node -> Member.inSync(node.id(), "any", 0)).toList();
+        List<Member> staying = all.stream()
+                .filter(member -> absentServers.containsAll(servers(after, Stream.of(member))))
+                .toList();
+        List<PreflightFinding> findings = new ArrayList<>();
+        if (section.mayLackCopies(before)) {
+            findings.add(unavailableKeys(before, section, servers(after, all.stream())));
+        }
+        String subject = "node " + names(staying.stream()) + " is not in sync";
+        if (!staying.isEmpty() && Replication.of(after, after.replicas(), all).mayHoldAllCopies(after, staying)) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.REFUSED,
+                    FINDING_NAME,
+                    subject + ", so some keys could have no in-sync copy after the move: wait for its return, or remove"
+                            + " or replace it in the same move"));
+        } else if (!staying.isEmpty()) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.WARNING,
+                    FINDING_NAME,
+                    subject + " and is skipped: it gets a full resync when it returns after the move"));
+        }
+        return findings;
+    }
+
+    /**
+     * Reports keys without an in-sync copy. A move may abandon them only if it also removes every server that had their
+     * last copy.
+     */
+    private static PreflightFinding unavailableKeys(Topology before, Replication section, Set<String> serversAfter) {
+        List<Member> lastHolders = section.outages().stream()
+                .flatMap(outage -> outage.members().stream().filter(outage::isLastHolder))
+                .toList();
+        if (lastHolders.isEmpty()) {
+            return new PreflightFinding(
+                    PreflightFinding.Level.REFUSED,
+                    FINDING_NAME,
+                    "a recovery has not ended: run clockwise recover first");
+        }
+        double share = KeyShares.count(
+                Placement.of(before),
+                section.replicas(),
+                ids -> section.outageOf(ids).isPresent());
+        String error = "about " + Formatting.percent(share) + " of the keys have no in-sync copy, because node "
+                + names(lastHolders.stream()) + " had the last one";
+        return servers(before, lastHolders.stream()).stream().anyMatch(serversAfter::contains)
+                ? new PreflightFinding(
+                        PreflightFinding.Level.REFUSED,
+                        FINDING_NAME,
+                        error + ": bring it back, remove or replace it in this move, or run clockwise recover first")
+                : new PreflightFinding(
+                        PreflightFinding.Level.RISK,
+                        FINDING_NAME,
+                        error + ", and this move loses them or goes back to an older copy: bring that node back, or"
+                                + " accept the loss with --force");
+    }
+
+    private static Set<String> servers(Topology topology, Stream<Member> members) {
+        return members.flatMap(member -> topology.node(member.id()).stream())
+                .map(MovingKeys::server)
+                .collect(Collectors.toSet());
+    }
+
+    private static String names(Stream<Member> members) {
+        return Formatting.list(
+                members.map(member -> Formatting.quoted(member.id())).distinct().toList(), 3);
+    }
+}

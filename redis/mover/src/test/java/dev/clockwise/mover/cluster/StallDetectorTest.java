@@ -1,0 +1,32 @@
+package dev.clockwise.mover.cluster;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StallDetectorTest {
+
+    private final StallDetector patience = new StallDetector(0);
+
+    @ParameterizedTest
+    @CsvSource({"false, 91", "true, 16"})
+    void timesOutAfterRoundsWithoutProgress(boolean stopped, int seconds) {
+        for (int second = 0; second <= seconds; second++) {
+            patience.afterRound(SECONDS.toNanos(second), 7, stopped);
+            assertThat(patience.hasTimedOut()).isEqualTo(second == seconds);
+        }
+    }
+
+    @Test
+    void longMigrationOrCancellationDoesNotCountAsAStall() {
+        patience.afterRound(0, 0, false);
+        patience.afterRound(SECONDS.toNanos(600), 0, false);
+        assertThat(patience.hasTimedOut()).isFalse();
+        assertThat(patience.shouldWarn()).isFalse();
+        patience.afterRound(SECONDS.toNanos(1200), 0, true);
+        assertThat(patience.hasTimedOut()).isFalse();
+    }
+}

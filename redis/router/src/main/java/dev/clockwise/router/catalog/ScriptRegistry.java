@@ -1,0 +1,357 @@
+package dev.clockwise.router.catalog;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fence.Sha1;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads scripts and function libraries into nodes that join or restart. Redis cannot list its scripts, so the router
+ * caches the ones that clients send with SCRIPT LOAD. Function libraries are copied from other nodes.
+ *
+ * <p>Scripts may be recorded from any thread; everything else runs in one event loop.
+ */
+public final class ScriptRegistry implements TableWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(ScriptRegistry.class);
+
+    private static final int MAX_SCRIPTS = 1000;
+    private static final int MAX_BYTES = 4 << 20;
+    private static final int MAX_SOURCE_NODES = 3;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final FleetLoop loop;
+    private final Function<RoutingTable, ScriptPolicy> policies;
+
+    /** Scripts by SHA-1, in eviction order (oldest first). */
+    private final Map<String, Value.Text> loaded = new LinkedHashMap<>();
+
+    /** The ids of the nodes that have received all cached scripts. */
+    private final Set<String> upToDate = ConcurrentHashMap.newKeySet();
+
+    /** The last seen {@code run_id} of each server. */
+    private final Map<Endpoint, String> runIds = new HashMap<>();
+
+    private long bytes;
+    private RoutingTable currentTable;
+
+    public ScriptRegistry(FleetLoop loop, RoutingTable currentTable, Function<RoutingTable, ScriptPolicy> policies) {
+        this.policies = policies;
+        this.loop = loop;
+        this.currentTable = currentTable;
+    }
+
+    /** Starts tracking the nodes, including joining nodes if the router starts during a move. */
+    public void start() {
+        currentTable.active().forEach(node -> upToDate.add(node.id()));
+        currentTable.joining().forEach(node -> copyWithRetries(currentTable, node));
+        currentTable.activeOrJoining().forEach(this::onConnected);
+    }
+
+    /** Reloads the scripts if a changed {@code run_id} shows that the server has restarted. */
+    @Override
+    public void onConnected(Node node) {
+        for (NodeConnection connection : loop.sharedConnections(node)) {
+            String runId = connection.runId();
+            if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
+                String last = runIds.put(Endpoint.of(node), runId);
+                if (last != null && !last.equals(runId)) {
+                    loop.eventLoop().execute(() -> copyWithRetries(currentTable, node));
+                }
+            }
+        }
+    }
+
+    /** Records the effect of a client's SCRIPT LOAD or SCRIPT FLUSH, and ignores other commands. */
+    public void record(CommandSpec spec, Request request) {
+        if (spec.name().equals("script|load")) {
+            add(request.argument(2));
+        } else if (spec.name().equals("script|flush")) {
+            clear();
+        }
+    }
+
+    /** Loads all scripts and functions at a node that has missed a change, after a delay. */
+    public void reloadLater(RoutingTable table, Node node) {
+        loop.schedule(RETRY_NANOS, () -> copyWithRetries(table, node));
+    }
+
+    private synchronized void add(ByteBuf body) {
+        if (body.readableBytes() > MAX_BYTES) {
+            return;
+        }
+        Value.Text script = new Value.Text(ByteBufUtil.getBytes(body));
+        String sha = Sha1.hex(script.bytes());
+        if (loaded.remove(sha) == null) {
+            bytes += script.bytes().length;
+        }
+        loaded.put(sha, script);
+        for (Iterator<Value.Text> oldest = loaded.values().iterator();
+                bytes > MAX_BYTES || loaded.size() > MAX_SCRIPTS;
+                oldest.remove()) {
+            bytes -= oldest.next().bytes().length;
+        }
+    }
+
+    private synchronized void clear() {
+        loaded.clear();
+        bytes = 0;
+    }
+
+    private synchronized List<Value.Text> snapshot() {
+        return List.copyOf(loaded.values());
+    }
+
+    /** Returns the script of an EVAL or EVALSHA, or null if it is unknown. */
+    private synchronized Value.@Nullable Text scriptOf(CommandSpec spec, ByteBuf frame) {
+        Value.Text argument =
+                (Value.Text) ValueParser.parse(ValueParser.elements(frame).get(1));
+        return spec.name().startsWith("evalsha")
+                ? loaded.get(argument.toString().toLowerCase(Locale.ROOT))
+                : argument;
+    }
+
+    /**
+     * Sends SCRIPT LOAD before an EVALSHA if the node may lack the script, for example because it was just promoted.
+     */
+    public void preload(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
+        if (spec.isScript()
+                && spec.name().startsWith("evalsha")
+                && !upToDate.contains(connection.node().id())) {
+            Value.Text script = scriptOf(spec, frame);
+            if (script != null) {
+                CompletableFuture<?> unused = NodeClient.over(connection).execute("SCRIPT", "LOAD", script.bytes());
+            }
+        }
+    }
+
+    /**
+     * Returns whether a script may have called PUBLISH before its first write was rejected. Redis rejects a script with
+     * a shebang line before it starts, so such a script has published nothing.
+     */
+    public boolean mayHavePublished(CommandSpec spec, ByteBuf frame) {
+        if (!spec.name().startsWith("eval")) {
+            return false;
+        }
+        Value.Text script = scriptOf(spec, frame);
+        return script == null || script.toString().matches("(?is)(?!#!).*publish.*");
+    }
+
+    @Override
+    public CompletableFuture<Void> prepare(RoutingTable next) {
+        ScriptPolicy policy = policies.apply(next);
+
+        return Futures.allOf(next.activeOrJoining().stream()
+                .filter(node -> !currentTable.isActive(node) || policy.needsFullLoad(currentTable))
+                .map(node -> copyScripts(currentTable, node, policy))
+                .toList());
+    }
+
+    /** Copies the scripts again, because clients may have loaded more since {@link #prepare}. */
+    @Override
+    public void onTableChanged(RoutingTable newTable) {
+        RoutingTable before = currentTable;
+        Set<Node> stale = policies.apply(newTable).staleNodes(before, newTable);
+        List<Node> joined = newTable.activeOrJoining().stream()
+                .filter(node -> !isInUse(node) || stale.contains(node))
+                .toList();
+        currentTable = newTable;
+        upToDate.removeIf(id -> newTable.topology().node(id).isEmpty());
+        runIds.keySet()
+                .retainAll(newTable.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
+        joined.forEach(this::onConnected);
+        joined.forEach(node -> copyWithRetries(before, node));
+    }
+
+    private boolean isInUse(Node node) {
+        return currentTable.uses(node);
+    }
+
+    private void copyWithRetries(RoutingTable before, Node node) {
+        if (isInUse(node) && !loop.isClosed()) {
+            CompletableFuture<?> unused = copyScripts(before, node, policies.apply(currentTable))
+                    .whenComplete((done, error) -> {
+                        if (error != null) {
+                            loop.schedule(RETRY_NANOS, () -> copyWithRetries(before, node));
+                        } else if (isInUse(node)) {
+                            upToDate.add(node.id());
+                        }
+                    });
+        }
+    }
+
+    /** Copies the scripts and functions to a node. The future fails if the copy should be retried. */
+    private CompletableFuture<Void> copyScripts(RoutingTable before, Node target, ScriptPolicy policy) {
+        NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
+        List<Value.Text> bodies = snapshot();
+        CompletableFuture<Void> scripts = CompletableFuture.allOf(
+                load(connection, "SCRIPT", bodies),
+                Futures.allOf(bodies.stream()
+                        .map(script -> policy.loadRewritten(connection, script.bytes()))
+                        .toList()));
+        connection.close();
+        if (policy.inheritsFunctions(before, currentTable, target)) {
+            return scripts;
+        }
+        Map<Node, CompletableFuture<Map<String, Value.Text>>> lists = new LinkedHashMap<>();
+        sourceNodes(before, target).forEach(source -> lists.put(source, fetchLibraries(source)));
+        return CompletableFuture.allOf(
+                scripts,
+                Futures.allOf(List.copyOf(lists.values()))
+                        .thenCompose(done -> copyFunctions(groupByName(lists), target)));
+    }
+
+    /** Returns a few connected nodes to copy functions from, or one disconnected node if none is connected. */
+    private List<Node> sourceNodes(RoutingTable before, Node target) {
+        List<Node> others = before.active().stream()
+                .filter(node -> !Endpoint.of(node).equals(Endpoint.of(target)))
+                .toList();
+        List<Node> ready = others.stream()
+                .filter(node -> loop.sharedConnections(node).stream().anyMatch(NodeConnection::isReady))
+                .limit(MAX_SOURCE_NODES)
+                .toList();
+        return ready.isEmpty() ? others.stream().limit(1).toList() : ready;
+    }
+
+    /** Maps each library name to its distinct source texts, and each text to one node that has it. */
+    private static Map<String, Map<Value.Text, Node>> groupByName(
+            Map<Node, CompletableFuture<Map<String, Value.Text>>> lists) {
+        Map<String, Map<Value.Text, Node>> known = new LinkedHashMap<>();
+        lists.forEach((node, list) -> list.join()
+                .forEach((name, code) -> known.computeIfAbsent(name, absent -> new LinkedHashMap<>())
+                        .putIfAbsent(code, node)));
+        return known;
+    }
+
+    /**
+     * Copies missing libraries. A library that differs between nodes is only logged, because the newer version cannot
+     * be determined.
+     */
+    private CompletableFuture<Void> copyFunctions(Map<String, Map<Value.Text, Node>> known, Node target) {
+        if (known.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return fetchLibraries(target).thenCompose(targetLibraries -> {
+            List<Value.Text> missing = new ArrayList<>();
+            known.forEach((name, variants) -> {
+                Value.Text targetCode = targetLibraries.get(name);
+                if (targetCode != null) {
+                    variants.putIfAbsent(targetCode, target);
+                }
+                if (variants.size() == 1 && targetCode == null) {
+                    missing.addAll(variants.keySet());
+                } else if (variants.size() > 1 && isInUse(target)) { // Avoids a duplicate warning from prepare().
+                    LOG.warn(
+                            "library '{}' has different code at nodes {}, so node {} {}: send FUNCTION LOAD REPLACE"
+                                    + " with the right code through the router",
+                            Failure.sanitize(name),
+                            variants.values().stream().map(Node::quotedId).collect(Collectors.joining(" and ")),
+                            target.quotedId(),
+                            targetCode == null ? "does not receive it" : "keeps its own version");
+                }
+            });
+            NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
+            CompletableFuture<Void> result = load(connection, "FUNCTION", missing);
+            connection.close();
+            return result;
+        });
+    }
+
+    /**
+     * Fetches the source code of a node's libraries by name. Unlike FUNCTION DUMP, source code is portable across Redis
+     * versions.
+     */
+    private CompletableFuture<Map<String, Value.Text>> fetchLibraries(Node from) {
+        NodeConnection connection = loop.openExclusive(from, RedisProtocol.CONTROL);
+        CompletableFuture<Value> list = NodeClient.over(connection).execute("FUNCTION", "LIST", "WITHCODE");
+        connection.close();
+        return list.thenApply(ScriptRegistry::parseLibraries).exceptionally(error -> {
+            NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
+            if (isTransient(failed) && isInUse(from)) {
+                throw failed;
+            }
+            if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions
+                LOG.info(
+                        "node {} does not report its functions: {}", from.quotedId(), Failure.sanitize(failed.error()));
+            }
+            return Map.of();
+        });
+    }
+
+    private static Map<String, Value.Text> parseLibraries(Value libraries) {
+        Map<String, Value.Text> code = new LinkedHashMap<>();
+        for (Value library : ((Value.Values) libraries).values()) {
+            code.put(field(library, "library_name").toString(), field(library, "library_code"));
+        }
+        return code;
+    }
+
+    private static Value.Text field(Value library, String name) {
+        List<Value> fields = ((Value.Values) library).values();
+        for (int i = 0; ; i += 2) {
+            if (fields.get(i).toString().equals(name)) {
+                return (Value.Text) fields.get(i + 1);
+            }
+        }
+    }
+
+    /** Loads scripts or libraries without REPLACE, so that a delayed router cannot overwrite a newer library. */
+    private static CompletableFuture<Void> load(NodeConnection connection, String command, List<Value.Text> bodies) {
+        List<CompletableFuture<?>> replies = new ArrayList<>();
+        for (Value.Text body : bodies) {
+            replies.add(NodeClient.over(connection)
+                    .execute(command, "LOAD", body.bytes())
+                    .exceptionally(error -> {
+                        NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
+                        if (isTransient(failed)) {
+                            throw failed;
+                        }
+                        if (!failed.error().matches("ERR Library .* already exists")
+                                && !failed.error().contains("compiling script")) {
+                            LOG.warn(
+                                    "node {} refused {} LOAD: {}",
+                                    connection.node().quotedId(),
+                                    command,
+                                    Failure.sanitize(failed.error()));
+                        }
+                        return body;
+                    }));
+        }
+        return Futures.allOf(replies);
+    }
+
+    private static boolean isTransient(NodeClient.CommandFailure failed) {
+        return !failed.isErrorReply()
+                || failed.error().startsWith("BUSY ")
+                || failed.error().startsWith("LOADING ");
+    }
+}

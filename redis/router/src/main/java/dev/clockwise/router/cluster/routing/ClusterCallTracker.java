@@ -1,0 +1,316 @@
+package dev.clockwise.router.cluster.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.catalog.ScriptRegistry;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.CallAttempt;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.resp.ReadBuffers;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows Redis Cluster redirects for one client's calls while preserving their order per key. A redirected call is
+ * parked until it can be retried. Confined to the client's event loop.
+ *
+ * <ol>
+ *   <li>After a redirect, the client is paused until all its earlier requests have been answered.
+ *   <li>When nothing is in flight, parked calls are resent in order. All calls for one slot go to the same node.
+ *   <li>A call is not resent if a later call on one of its keys may have been executed, unless both are reads.
+ *   <li>A read is repeated after an earlier write to one of its keys that is waiting for a failover.
+ * </ol>
+ */
+final class ClusterCallTracker implements ClientContext.Attachment {
+
+    private static final int NO_SLOT = -1;
+
+    private final ClientContext client;
+    private final ClusterRedirects redirects;
+    private final ScriptRegistry scripts;
+    private List<SlotCall> parked = new ArrayList<>(0);
+    private long parkedBytes;
+    private long lastSequence;
+    private int inFlight;
+    private boolean scheduled;
+
+    ClusterCallTracker(ClientContext client, ClusterRedirects redirects, ScriptRegistry scripts) {
+        this.client = client;
+        this.scripts = scripts;
+        this.redirects = redirects;
+    }
+
+    /** Sends a call whose keys are in one slot, or one node's part of a command for all nodes. */
+    void send(RoutePlanner planner, Command command, Node node, Call call) {
+        if (isForShard(command.treatment()) && !redirects.failoverWait().isZero()) {
+            client.session().awaitReplies(); // any later command could overtake its retry
+        }
+        send(new SlotCall(planner, command, call, ++lastSequence, node, null, false));
+    }
+
+    static boolean isForShard(RoutingMode treatment) {
+        return treatment == RoutingMode.EVERY || treatment == RoutingMode.SCAN;
+    }
+
+    private void send(SlotCall attempt) {
+        NodeConnection connection = client.session().connection(attempt.node);
+        inFlight++;
+        scripts.preload(connection, attempt.command.spec(), attempt.bytes());
+        if (attempt.asking) {
+            ClusterRedirects.sendAndForget(connection, "ASKING");
+        }
+        client.session()
+                .send(
+                        connection,
+                        attempt.countedAs(attempt.command.spec().kind())
+                                .withEndMarkerIf(attempt.command.spec().isScript()));
+        if (attempt.asking && attempt.hasEnded()) {
+            ClusterRedirects.sendAndForget(
+                    connection,
+                    "PING"); // consumes the ASKING flag, which would otherwise apply to another client's command
+        }
+    }
+
+    /** Returns the memory used by parked calls. */
+    @Override
+    public long heldBytes() {
+        return parkedBytes;
+    }
+
+    private final class SlotCall extends CallAttempt {
+        final RoutePlanner planner;
+        final Command command;
+        final long sequence;
+        final Node node;
+        final boolean asking;
+
+        @Nullable
+        RedirectState state;
+
+        boolean overtaken;
+
+        /** Set by {@link #readKeys}. */
+        Set<ByteBuffer> keys = Set.of();
+
+        int slot = NO_SLOT;
+
+        SlotCall(
+                RoutePlanner planner,
+                Command command,
+                Call call,
+                long sequence,
+                Node node,
+                @Nullable RedirectState state,
+                boolean asking) {
+            super(call);
+            this.planner = planner;
+            this.command = command;
+            this.sequence = sequence;
+            this.node = node;
+            this.state = state;
+            this.asking = asking;
+        }
+
+        @Override
+        protected void onReply(ByteBuf reply) {
+            inFlight--;
+            Redirect redirect = Redirect.parse(reply);
+            if (redirect == null && parkBehindWrite()) {
+                reply.release();
+            } else if (redirect == null
+                    || (redirect.isWriteRefusal() && scripts.mayHavePublished(command.spec(), bytes()))) {
+                markEarlierCallsOvertaken();
+                finish(reply);
+            } else {
+                reply.release();
+                if (!park(redirects.nextState(state, redirect, node))) {
+                    giveUp(redirect);
+                }
+            }
+            resendWhenDue();
+        }
+
+        @Override
+        protected void onFailure(Failure failure) {
+            inFlight--;
+            Redirect redirect = Redirect.fromFailure(failure, isReadOnly());
+            if (redirect == null || !park(redirects.nextState(state, redirect, node))) {
+                if (failure.kind() == Failure.Kind.UNKNOWN) {
+                    markEarlierCallsOvertaken();
+                }
+                finish(failure);
+            }
+            resendWhenDue();
+        }
+
+        @Override
+        protected boolean isError(ByteBuf reply) {
+            if (!super.isError(reply)) {
+                return false;
+            }
+            Redirect redirect = Redirect.parse(reply);
+            return redirect == null || redirect.kind() == Redirect.Kind.DOWN;
+        }
+
+        @Override
+        protected boolean isAbandoned() {
+            return !asking && super.isAbandoned();
+        }
+
+        private boolean parkBehindWrite() {
+            if (parked.isEmpty() || !isReadOnly()) {
+                return false;
+            }
+            readKeys();
+            return park(parked.stream()
+                    .filter(this::mustFollow)
+                    .map(SlotCall::state)
+                    .filter(earlier -> earlier.last().kind() == Redirect.Kind.DOWN)
+                    .findFirst()
+                    .orElse(null));
+        }
+
+        private boolean park(@Nullable RedirectState next) {
+            state = next;
+            if (state == null || command.pending().isDropped()) {
+                return false;
+            }
+            readKeys();
+            parked.add(this);
+            parkedBytes += ReadBuffers.retainedBytes(bytes());
+            client.session().awaitReplies();
+            return true;
+        }
+
+        /** Prevents retries of earlier calls on the same keys, because this call may already have been executed. */
+        private void markEarlierCallsOvertaken() {
+            if (parked.isEmpty()) {
+                return;
+            }
+            readKeys();
+            for (SlotCall earlier : parked) {
+                earlier.overtaken |= mustFollow(earlier);
+            }
+        }
+
+        private boolean mustFollow(SlotCall earlier) {
+            return earlier.slot == slot
+                    && earlier.sequence < sequence
+                    && !(earlier.isReadOnly() && isReadOnly())
+                    && !Collections.disjoint(earlier.keys, keys);
+        }
+
+        private void readKeys() {
+            Request request = Objects.requireNonNull(new RequestReader(Limits.DEFAULT).read(bytes().duplicate()));
+            keys = new HashSet<>();
+            for (byte[] key : planner.knownKeysOf(command.spec(), request)) {
+                keys.add(ByteBuffer.wrap(key));
+                slot = slot == NO_SLOT ? ClusterPlanner.slot(key) : slot;
+            }
+            request.release();
+        }
+
+        RedirectState state() {
+            return Objects.requireNonNull(state);
+        }
+
+        /** Returns {@link Node#NONE} if its shard has left the cluster. */
+        Node owner(RoutingTable table) {
+            if (isForShard(command.treatment())) {
+                return table.active().stream()
+                        .filter(primary -> primary.points().equals(node.points()))
+                        .findFirst()
+                        .orElse(table.uses(node) ? node : Node.NONE);
+            }
+            return keys.isEmpty()
+                    ? planner.anyNode()
+                    : RoutePlanner.ownerOf(table, keys.iterator().next().array());
+        }
+
+        void giveUp(Redirect redirect) {
+            finish(client.session().error(redirect.clientError()));
+        }
+    }
+
+    private void resendWhenDue() {
+        if (inFlight == 0 && !parked.isEmpty() && !scheduled) {
+            scheduled = true;
+            long delayNanos = parked.stream()
+                    .mapToLong(parkedCall -> parkedCall.state().delayNanos())
+                    .max()
+                    .orElse(0);
+            client.session().loop().schedule(delayNanos, this::resend);
+        }
+    }
+
+    private void resend() {
+        scheduled = false;
+        if (inFlight > 0) {
+            return;
+        }
+        ClientSession session = client.session();
+        RoutingTable table = session.loop().table();
+        List<SlotCall> calls = parked;
+        parked = new ArrayList<>(0);
+        parkedBytes = 0;
+        calls.sort(Comparator.comparingLong(parkedCall -> parkedCall.sequence));
+        Map<Integer, RedirectTarget> targets = new HashMap<>();
+        for (SlotCall call : calls) {
+            targets.merge(call.slot, RedirectTarget.of(call.state(), table), RedirectTarget::merge);
+        }
+        for (SlotCall call : calls) {
+            RedirectTarget target = Objects.requireNonNull(targets.get(call.slot));
+            Node node = target.node() == null ? call.owner(table) : target.node();
+            if (call.overtaken
+                    || node.isNone()
+                    || call.command.pending().isDropped()
+                    || session.loop().isClosed()) {
+                call.giveUp(call.state().last());
+            } else {
+                if (!node.id().equals(call.node.id()) && !table.isActive(call.node)) {
+                    call.command.markFailedOver();
+                }
+                send(new SlotCall(
+                        call.planner, call.command, call.call(), call.sequence, node, call.state, target.asking()));
+            }
+        }
+        session.memory().update();
+    }
+
+    /** The destination for a slot's calls. A null node means the slot's owner. */
+    private record RedirectTarget(@Nullable Node node, boolean asking) {
+
+        static RedirectTarget of(RedirectState state, RoutingTable table) {
+            Node node = state.target(table);
+            return new RedirectTarget(node, node != null && state.needsAsking());
+        }
+
+        /**
+         * Prefers the later redirect. An ASK applies only if every call received it, because other keys may still be on
+         * the source.
+         */
+        RedirectTarget merge(RedirectTarget later) {
+            return later.asking && !equals(later) ? new RedirectTarget(null, false) : later;
+        }
+    }
+}

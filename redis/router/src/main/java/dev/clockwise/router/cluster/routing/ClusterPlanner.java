@@ -1,0 +1,117 @@
+package dev.clockwise.router.cluster.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.router.fleet.ClusterFeed;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.CrossNodeErrors;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The routing rules of Redis Cluster, where the keys of a command or transaction must share a slot. Not thread-safe. */
+public final class ClusterPlanner extends RoutePlanner {
+    private final ClusterFeed cluster;
+
+    public ClusterPlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
+        super(loop, table, policy, rule);
+        this.cluster = Objects.requireNonNull(table.cluster());
+    }
+
+    /** Returns the slot of a key. */
+    public static int slot(byte[] key) {
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length);
+    }
+
+    private int slot(Request request, int key) {
+        int argument = keys().argument(key);
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key(request, argument), 0, request.length(argument));
+    }
+
+    @Override
+    protected Object group(Request request, int key, Node node) {
+        return slot(request, key);
+    }
+
+    @Override
+    protected String groupName() {
+        return "slots";
+    }
+
+    @Override
+    protected boolean areInOneGroup(Request request, List<Route.To> routes) {
+        for (int i = 1; i < routes.size(); i++) {
+            if (slot(request, i) != slot(request, 0)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
+        if (!areInOneGroup(request, routes)) {
+            throw new RefusedException("CROSSSLOT keys of '" + spec.name() + "' are in several slots ("
+                    + CrossNodeErrors.listKeys(request, keys(), key -> " in " + slot(request, key))
+                    + "): give them the same {tag}, or send a command for each");
+        }
+    }
+
+    @Override
+    public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {
+        findKeys(spec, request);
+        if (keys().size() > 0 && slot(request, 0) != slot(firstKey)) {
+            throw new RefusedException("CROSSSLOT a transaction has one slot, " + slot(firstKey) + ", and a key of '"
+                    + spec.name() + "' is in " + slot(request, 0) + ": give them the same {tag}");
+        }
+    }
+
+    /** A transaction is bound to its slot, so its node may change. */
+    @Override
+    public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
+        Node node = super.transactionNode(spec, request, null);
+        return node == null ? pinned : node;
+    }
+
+    /** Not supported: each slot would need its own transaction, and each could be redirected separately. */
+    @Override
+    public boolean maySplitTransactions() {
+        return false;
+    }
+
+    /** The nodes redirect blocked commands themselves. */
+    @Override
+    public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
+        return true;
+    }
+
+    /** Always true: cluster nodes have no stray keys, and the keys of an importing slot must be listed. */
+    @Override
+    public boolean isListed(Node node, byte[] key) {
+        return true;
+    }
+
+    /** Returns a constant, because a cluster's epoch differs between routers and changes many times during a move. */
+    @Override
+    public long cursorEpoch() {
+        return 0;
+    }
+
+    @Override
+    public boolean broadcastsMessages() {
+        return true;
+    }
+
+    @Override
+    public boolean isMessageSource(Node node) {
+        return cluster.isMember(node);
+    }
+}

@@ -1,0 +1,19 @@
+package dev.clockwise.router.command;
+
+import dev.clockwise.router.command.session.Authenticator;
+import java.util.List;
+
+/**
+ * The authentication, rate limit and compatibility settings for a listener's clients. Immutable.
+ *
+ * @param users the users that may log in
+ * @param maxCommandsPerSecond the rate limit per client, or 0 for none; excess commands are delayed
+ * @param compatibility the options for emulating a single server
+ * @param slowlogUsers the names of the users that may run SLOWLOG
+ */
+public record ClientPolicy(
+        Authenticator users, int maxCommandsPerSecond, Compatibility compatibility, List<String> slowlogUsers) {
+
+    /** No authentication, no rate limit, and default compatibility. */
+    public static final ClientPolicy OPEN = new ClientPolicy(Authenticator.NONE, 0, Compatibility.DEFAULT, List.of());
+}

@@ -1,0 +1,261 @@
+package dev.clockwise.router.command.aggregate;
+
+import static dev.clockwise.router.node.RedisProtocol.isError;
+
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.route.Notifications;
+import dev.clockwise.router.route.RoutePlan;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongBinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Merges the replies of a command that was sent to several nodes. */
+public final class ReplyMerger {
+
+    /** Merge strategies that produce a result even if some nodes reply with an error. */
+    private static final Set<ReplyAggregation> ERROR_TOLERANT =
+            Set.of(ReplyAggregation.MERGE, ReplyAggregation.ANY, ReplyAggregation.INFO);
+
+    private ReplyMerger() {}
+
+    /** Returns the merged reply, which the caller must release. The input buffers are not modified. */
+    public static ByteBuf join(CommandSpec spec, RoutePlan plan, ByteBuf[] replies, ClientContext client) {
+        ByteBuf error = first(replies, true);
+        if (error != null && !ERROR_TOLERANT.contains(plan.join())) {
+            return partialFailure(spec, plan, replies, error, client);
+        }
+        return switch (plan.join()) {
+            case MERGE -> mergeInKeyOrder(replies, plan.partOfKey(), client);
+            case SUM -> reduceIntegers(replies, client, Long::sum);
+            case LARGEST -> reduceIntegers(replies, client, Math::max);
+            case FIRST, NONE, ANY, CHANCE -> firstSuccess(replies);
+            case CONCAT -> concatenate(replies, client);
+            case UNION -> union(spec, replies, client);
+            case SMALLEST -> elementwiseMin(replies, client);
+            case LARGEST_BY_NAME -> maxByName(replies, client);
+            case AGREED -> ConfigCommands.mergeGetReplies(plan, replies, client);
+            case INFO -> mergeInfo(replies, client);
+        };
+    }
+
+    /**
+     * Returns the first error reply if {@code error} is true, or else the first successful reply; null if there is
+     * none.
+     */
+    private static @Nullable ByteBuf first(ByteBuf[] replies, boolean error) {
+        for (ByteBuf reply : replies) {
+            if (isError(reply) == error) {
+                return reply;
+            }
+        }
+        return null;
+    }
+
+    /** Returns a node's error. For a write, appends the number of nodes that succeeded. */
+    private static ByteBuf partialFailure(
+            CommandSpec spec, RoutePlan plan, ByteBuf[] replies, ByteBuf error, ClientContext client) {
+        long succeeded = Arrays.stream(replies).filter(reply -> !isError(reply)).count();
+        if (succeeded == 0 || !isWrite(spec) || error.getByte(error.readerIndex()) != '-') {
+            return error.retainedDuplicate();
+        }
+        String text = error.toString(error.readerIndex() + 1, error.readableBytes() - 3, StandardCharsets.UTF_8);
+
+        return client.encode(out ->
+                out.error(text + "; " + succeeded + " of " + replies.length + " " + plan.partsName() + " succeeded"));
+    }
+
+    /** Returns whether a command modifies keys or server state, such as the script cache. */
+    private static boolean isWrite(CommandSpec spec) {
+        return switch (spec.kind()) {
+            case OVERWRITE, MODIFY, DELETE -> true;
+            case KEYLESS -> spec.aggregation() == ReplyAggregation.FIRST;
+            case READ -> false;
+        };
+    }
+
+    /** Merges the successful replies only, because INFO is most needed when a node is down. */
+    private static ByteBuf mergeInfo(ByteBuf[] replies, ClientContext client) {
+        ByteBuf[] successful =
+                Arrays.stream(replies).filter(reply -> !isError(reply)).toArray(ByteBuf[]::new);
+        return successful.length == 0
+                ? replies[0].retainedDuplicate()
+                : InfoMerger.merge(successful, replies.length - successful.length, client);
+    }
+
+    private static ByteBuf reduceIntegers(ByteBuf[] replies, ClientContext client, LongBinaryOperator operator) {
+        long result = parseInteger(replies[0]);
+        for (int i = 1; i < replies.length; i++) {
+            result = operator.applyAsLong(result, parseInteger(replies[i]));
+        }
+        long number = result;
+        return client.encode(out -> out.integer(number));
+    }
+
+    static long parseInteger(ByteBuf reply) {
+        if (ValueParser.parse(reply) instanceof Value.Number number) {
+            return number.number();
+        }
+        throw new IllegalArgumentException("a number was expected");
+    }
+
+    /** Returns the elements of an array or set reply. */
+    public static List<ByteBuf> elements(ByteBuf reply) {
+        byte type = reply.getByte(reply.readerIndex());
+        if (type != '*' && type != '~') {
+            throw new IllegalArgumentException("an array was expected");
+        }
+        return ValueParser.elements(reply);
+    }
+
+    /**
+     * Returns the first successful reply. If all are errors, prefers one other than NOTBUSY, which idle nodes return to
+     * SCRIPT KILL.
+     */
+    private static ByteBuf firstSuccess(ByteBuf[] replies) {
+        ByteBuf successful = first(replies, false);
+        if (successful != null) {
+            return successful.retainedDuplicate();
+        }
+        return Arrays.stream(replies)
+                .filter(error -> !error.toString(StandardCharsets.UTF_8).startsWith("-NOTBUSY"))
+                .findFirst()
+                .orElse(replies[0])
+                .retainedDuplicate();
+    }
+
+    private static ByteBuf concatenate(ByteBuf[] replies, ClientContext client) {
+        List<ByteBuf> all = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            all.addAll(elements(reply));
+        }
+        return array(all, client);
+    }
+
+    /** Returns the distinct elements, omitting the router's internal channel from channel lists. */
+    private static ByteBuf union(CommandSpec spec, ByteBuf[] replies, ClientContext client) {
+        Set<ByteBuffer> seen = new LinkedHashSet<>();
+        if (spec.name().startsWith("pubsub")) {
+            String internalChannel = Notifications.CUTOVER_CHANNEL;
+            seen.add(StandardCharsets.US_ASCII.encode(
+                    "$" + internalChannel.length() + "\r\n" + internalChannel + "\r\n"));
+        }
+        List<ByteBuf> all = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            for (ByteBuf element : elements(reply)) {
+                if (seen.add(element.nioBuffer())) {
+                    all.add(element);
+                }
+            }
+        }
+        return array(all, client);
+    }
+
+    public static ByteBuf array(List<ByteBuf> elements, ClientContext client) {
+        return client.encode(out -> {
+            out.array(elements.size());
+            elements.forEach(out::raw);
+        });
+    }
+
+    /**
+     * Returns the values in key order. Each key of a node that failed or returned the wrong number of values gets an
+     * error element.
+     */
+    private static ByteBuf mergeInKeyOrder(ByteBuf[] replies, int[] partOfKey, ClientContext client) {
+        int[] expected = new int[replies.length];
+        for (int part : partOfKey) {
+            expected[part]++;
+        }
+        long bytes = 16;
+        List<List<ByteBuf>> elements = new ArrayList<>();
+        for (int part = 0; part < replies.length; part++) {
+            List<ByteBuf> partValues = isError(replies[part]) ? List.of() : valuesOf(replies[part], expected[part]);
+            elements.add(partValues);
+            if (isError(replies[part])
+                    && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
+                return replies[part].retainedDuplicate();
+            }
+            bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? expected[part] : 1);
+        }
+        if (bytes > client.session().loop().memory().maxReplyBytes()) {
+            return client.session().error(client.session().loop().memory().replyTooLargeError());
+        }
+        int[] next = new int[replies.length];
+        ByteBuf joined = ByteBufAllocator.DEFAULT.ioBuffer((int) bytes);
+        RespWriter out = new RespWriter(joined, client.respVersion()).array(partOfKey.length);
+        for (int part : partOfKey) {
+            List<ByteBuf> partValues = elements.get(part);
+            if (!partValues.isEmpty()) {
+                out.raw(partValues.get(next[part]++));
+            } else if (isError(replies[part])) {
+                out.raw(replies[part]);
+            } else {
+                out.error(PendingReply.UNEXPECTED_REPLY_ERROR);
+            }
+        }
+        return joined;
+    }
+
+    /** Returns the elements of a reply, or an empty list if their number is not as expected. */
+    private static List<ByteBuf> valuesOf(ByteBuf reply, int expected) {
+        byte type = reply.getByte(reply.readerIndex());
+        List<ByteBuf> elements = type == '*' ? ValueParser.elements(reply) : List.of();
+        return elements.size() == expected ? elements : List.of();
+    }
+
+    private static ByteBuf elementwiseMin(ByteBuf[] replies, ClientContext client) {
+        List<Long> minimums = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            List<ByteBuf> numbers = elements(reply);
+            for (int i = 0; i < numbers.size(); i++) {
+                long number = parseInteger(numbers.get(i));
+                if (i == minimums.size()) {
+                    minimums.add(number);
+                } else {
+                    minimums.set(i, Math.min(minimums.get(i), number));
+                }
+            }
+        }
+        return client.encode(out -> {
+            out.array(minimums.size());
+            minimums.forEach(out::integer);
+        });
+    }
+
+    /**
+     * Returns the maximum count per channel. A moving channel is subscribed on two nodes, so a sum would count
+     * subscribers twice.
+     */
+    private static ByteBuf maxByName(ByteBuf[] replies, ClientContext client) {
+        Map<ByteBuffer, Long> counts = new LinkedHashMap<>();
+        Map<ByteBuffer, ByteBuf> names = new LinkedHashMap<>();
+        for (ByteBuf reply : replies) {
+            List<ByteBuf> elements = elements(reply);
+            for (int i = 0; i + 1 < elements.size(); i += 2) {
+                ByteBuffer name = elements.get(i).nioBuffer();
+                names.putIfAbsent(name, elements.get(i));
+                counts.merge(name, parseInteger(elements.get(i + 1)), Math::max);
+            }
+        }
+        return client.encode(out -> {
+            out.array(2 * names.size());
+            names.forEach((name, bytes) -> out.raw(bytes).integer(counts.getOrDefault(name, 0L)));
+        });
+    }
+}

@@ -1,0 +1,171 @@
+package dev.clockwise.router.command.session;
+
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.EventLoop;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+
+/** Handles AUTH and HELLO. Passwords are never stored or logged. Thread-safe. */
+public final class AuthCommands {
+
+    public static final String NOAUTH_ERROR = "NOAUTH Authentication required.";
+
+    static final String INVALID_NAME_ERROR = "ERR Client names cannot contain spaces, newlines or special characters.";
+
+    private static final String WRONGPASS_ERROR = "WRONGPASS invalid username-password pair or user is disabled.";
+
+    private final Authenticator users;
+
+    private final Supplier<String> serverVersion;
+
+    public AuthCommands(Authenticator users, Supplier<String> serverVersion) {
+        this.serverVersion = serverVersion;
+        this.users = users;
+    }
+
+    public static boolean isAllowedBeforeAuth(CommandSpec spec) {
+        return switch (spec.name()) {
+            case "auth", "hello", "quit", "reset" -> true;
+            default -> false;
+        };
+    }
+
+    void auth(RedisClient client, Command command) {
+        Request request = command.request();
+        if (request.argumentCount() > 3) {
+            command.pending().error("ERR syntax error");
+        } else if (request.argumentCount() == 2 && !users.isAuthRequired()) {
+            command.pending()
+                    .error("ERR AUTH <password> called without any password configured for the default user."
+                            + " Are you sure your configuration is correct?");
+        } else {
+            boolean hasUser = request.argumentCount() == 3;
+            String user = hasUser ? text(request, 1) : Authenticator.DEFAULT_USER;
+            authenticate(client, command, user, password(request, hasUser ? 2 : 1), () -> command.reply("OK"));
+        }
+    }
+
+    void hello(RedisClient client, Command command) {
+        Request request = command.request();
+        int version = client.respVersion();
+        String name = client.name();
+        String user = null;
+        byte[] password = {};
+        if (request.argumentCount() > 1) {
+            if (!request.argumentEquals(1, "2") && !request.argumentEquals(1, "3")) {
+                command.pending()
+                        .error(
+                                text(request, 1).matches("-?[0-9]{1,18}")
+                                        ? "NOPROTO unsupported protocol version"
+                                        : "ERR Protocol version is not an integer or out of range");
+                return;
+            }
+            version = request.argumentEquals(1, "3") ? RespWriter.RESP3 : RespWriter.RESP2;
+        }
+        for (int i = 2; i < request.argumentCount(); i++) {
+            if (request.argumentEquals(i, "auth") && i + 2 < request.argumentCount()) {
+                user = text(request, ++i);
+                password = password(request, ++i);
+            } else if (request.argumentEquals(i, "setname") && i + 1 < request.argumentCount()) {
+                name = text(request, ++i);
+                if (!isValidClientName(name)) {
+                    command.pending().error(INVALID_NAME_ERROR);
+                    return;
+                }
+            } else {
+                command.pending().error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
+                return;
+            }
+        }
+        int requestedVersion = version;
+        String requestedName = name;
+        Runnable onSuccess = () -> replyToHello(client, command, requestedVersion, requestedName);
+        if (user != null) {
+            authenticate(client, command, user, password, onSuccess);
+        } else if (!command.session().requests().isLoggedIn()) {
+            command.pending()
+                    .error(
+                            "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
+                                    + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
+                                    + " version at the same time");
+        } else {
+            onSuccess.run();
+        }
+    }
+
+    /** Verifies a password, possibly on another thread. The client is paused until the result is known. */
+    private void authenticate(RedisClient client, Command command, String user, byte[] password, Runnable onSuccess) {
+        if (!users.isAuthRequired()) { // behave like Redis without a password
+            if (user.equals(Authenticator.DEFAULT_USER)) {
+                onSuccess.run();
+            } else {
+                command.pending().error(WRONGPASS_ERROR);
+            }
+            return;
+        }
+        EventLoop loop = command.session().loop().eventLoop();
+        users.authenticate(user, password, command.session().sink().remoteAddress(), verdict -> {
+            if (loop.inEventLoop()) {
+                onAuthResult(client, command, user, verdict, onSuccess);
+            } else {
+                loop.execute(() -> onAuthResult(client, command, user, verdict, onSuccess));
+            }
+        });
+        command.session().awaitReplies();
+    }
+
+    private static void onAuthResult(
+            RedisClient client, Command command, String user, Authenticator.Result verdict, Runnable onSuccess) {
+        if (command.session().isClosed()) {
+            return;
+        }
+        switch (verdict) {
+            case ACCEPTED -> {
+                client.user(user);
+                command.session().requests().setLoggedIn(true);
+                onSuccess.run();
+            }
+            case REJECTED -> command.pending().error(WRONGPASS_ERROR);
+            case BUSY -> {
+                command.pending().error("ERR too many concurrent logins: try again");
+                command.session().closeGracefully();
+            }
+        }
+    }
+
+    private void replyToHello(RedisClient client, Command command, int version, String name) {
+        client.switchProtocol(version);
+        client.name(name);
+        command.reply(out -> out.map(7)
+                .blob("server")
+                .blob("redis")
+                .blob("version")
+                .blob(serverVersion.get())
+                .blob("proto")
+                .integer(client.respVersion())
+                .blob("id")
+                .integer(command.session().id())
+                .blob("mode")
+                .blob("standalone")
+                .blob("role")
+                .blob("master")
+                .blob("modules")
+                .array(0));
+    }
+
+    private static String text(Request request, int argument) {
+        return request.argument(argument).toString(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] password(Request request, int argument) {
+        return ByteBufUtil.getBytes(request.argument(argument));
+    }
+
+    static boolean isValidClientName(String name) {
+        return name.chars().allMatch(c -> c > ' ' && c < 127);
+    }
+}

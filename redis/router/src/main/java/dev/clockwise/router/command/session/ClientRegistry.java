@@ -1,0 +1,49 @@
+package dev.clockwise.router.command.session;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The connected clients of a router, in connection order. Thread-safe. */
+public final class ClientRegistry {
+
+    private final AtomicLong ids = new AtomicLong();
+    private final LongAdder throttleCount = new LongAdder();
+    private final SortedMap<Long, RedisClient> sessions = new ConcurrentSkipListMap<>();
+
+    /** Allocates a unique client id. */
+    public long nextId() {
+        return ids.incrementAndGet();
+    }
+
+    public void add(RedisClient client) {
+        sessions.put(client.session().id(), client);
+    }
+
+    public void remove(RedisClient client) {
+        sessions.remove(client.session().id());
+    }
+
+    /** Returns the number of clients accepted since startup. */
+    public long totalAccepted() {
+        return ids.get();
+    }
+
+    /** Records that a client was paused by its rate limit. */
+    public void recordThrottle() {
+        throttleCount.increment();
+    }
+
+    /** Returns how often clients were paused by their rate limit. */
+    public long throttleCount() {
+        return throttleCount.sum();
+    }
+
+    /** Returns the currently connected clients. */
+    public Collection<RedisClient> all() {
+        return Collections.unmodifiableCollection(sessions.values());
+    }
+}

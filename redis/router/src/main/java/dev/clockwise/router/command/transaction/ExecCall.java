@@ -1,0 +1,218 @@
+package dev.clockwise.router.command.transaction;
+
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.DedicatedConnection;
+import dev.clockwise.router.backend.QueuedCommand;
+import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.command.scan.ElementScans;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCall;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The EXEC of a transaction on one node. Releases the dedicated connection when the reply arrives. Confined to one
+ * event loop.
+ */
+final class ExecCall extends RelayedCall {
+    static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
+
+    private final ClientContext client;
+    private final RedirectPolicy redirects;
+    private final DedicatedConnection connection;
+    private final Command command;
+    private final PendingReply pending;
+
+    /**
+     * A script's error may contain line breaks, which leaves extra bytes on the connection and makes it unsafe to
+     * reuse.
+     */
+    private boolean hasScript;
+
+    /** The indexes of HSCAN, SSCAN and ZSCAN among the queued commands. */
+    private final BitSet scans = new BitSet(0);
+
+    /**
+     * The first error that the node returned while queuing. The router has already replied QUEUED, so it reports the
+     * error at EXEC.
+     */
+    private String firstError = "";
+
+    /** Whether the node accepted MULTI. If not, it executed the commands individually. */
+    private boolean multiAccepted;
+
+    /** Sends the transaction again after a redirect; null if it was watched or cannot be redirected. */
+    private final @Nullable Runnable resend;
+
+    /** Receives the reply instead of the client if the transaction is split; otherwise null. */
+    private final @Nullable Consumer<ByteBuf> partConsumer;
+
+    private ExecCall(
+            Command command,
+            DedicatedConnection connection,
+            RedirectPolicy redirects,
+            @Nullable Runnable resend,
+            @Nullable Consumer<ByteBuf> partConsumer) {
+        super(command.pending(), InternalCall.encode("EXEC"), false);
+        this.client = command.client();
+        this.redirects = redirects;
+        this.connection = connection;
+        this.command = command;
+        this.pending = command.pending();
+        this.resend = resend;
+        this.partConsumer = partConsumer;
+    }
+
+    /** Returns the EXEC of a transaction at one node. */
+    static ExecCall forSingleNode(
+            Command command, DedicatedConnection connection, RedirectPolicy redirects, @Nullable Runnable resend) {
+        return new ExecCall(command, connection, redirects, resend, null);
+    }
+
+    /** Returns one EXEC of a split transaction, which is never sent again. */
+    static ExecCall forSplitPart(Command command, DedicatedConnection connection, Consumer<ByteBuf> onReply) {
+        return new ExecCall(command, connection, RedirectPolicy.NONE, null, onReply);
+    }
+
+    /** Returns the commands and this EXEC in the form that a backend sends. */
+    TransactionPart toPart(List<QueuedCommand> queued) {
+        List<QueuedCommand> commands = new ArrayList<>(queued);
+        for (int i = 0; i < commands.size(); i++) {
+            QueuedCommand queuedCommand = commands.get(i);
+            hasScript |= queuedCommand.spec().isScript();
+            if (queuedCommand.spec().routingMode() == RoutingMode.ELEMENT_SCAN) {
+                scans.set(i);
+                ByteBuf frame =
+                        ElementScans.forServer(connection.node(), Unpooled.wrappedBuffer(queuedCommand.frame()));
+                commands.set(i, QueuedCommand.of(frame, queuedCommand.spec(), queuedCommand.keys()));
+            }
+        }
+        return new TransactionPart(connection, commands, this::queueCall, this);
+    }
+
+    private void completeWithError(String error) {
+        if (partConsumer == null) {
+            pending.error(error);
+        } else {
+            partConsumer.accept(client.session().error(error));
+        }
+    }
+
+    private Call queueCall(ByteBuf frame) {
+        return new InternalCall(
+                frame,
+                reply -> {
+                    if (RedisProtocol.isError(reply)) {
+                        recordError(Failure.sanitize(
+                                reply.toString(StandardCharsets.UTF_8).substring(1)));
+                    }
+                    multiAccepted |= firstError.isEmpty();
+                },
+                failure -> {
+                    recordError(failure.error());
+                    if (!connection.isClosed()) {
+                        connection.abort(); // prevents the remaining commands from executing without this one
+                    }
+                });
+    }
+
+    private void recordError(String error) {
+        firstError = firstError.isEmpty() ? error : firstError;
+    }
+
+    @Override
+    protected void onReply(ByteBuf reply) {
+        if (hasScript && mayContainError(reply)) {
+            connection.close();
+        } else {
+            connection.releaseAfter(reply);
+        }
+        if (!multiAccepted) {
+            reply.release();
+            completeWithError(Failure.Kind.UNKNOWN.code() + " node "
+                    + connection.node().quotedId() + " rejected MULTI (" + firstError
+                    + "), so the commands may have been executed individually: allow MULTI on that node");
+        } else if (handleRedirect(reply)) {
+            reply.release();
+        } else if (!firstError.isEmpty()
+                && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+            reply.release();
+            completeWithError(DISCARDED + " " + firstError);
+        } else if (partConsumer != null) {
+            partConsumer.accept(withClientCursors(reply));
+        } else if (scans.isEmpty()) {
+            super.onReply(reply);
+        } else {
+            pending.complete(() -> ElementScans.forClient(client, connection.node(), reply, scans));
+            reply.release();
+        }
+    }
+
+    /** Rewrites the scan cursors in a reply, taking ownership of the buffer. */
+    private ByteBuf withClientCursors(ByteBuf reply) {
+        try {
+            return scans.isEmpty() ? reply.retain() : ElementScans.forClient(client, connection.node(), reply, scans);
+        } catch (RuntimeException e) {
+            return client.session().error(PendingReply.UNEXPECTED_REPLY_ERROR);
+        } finally {
+            reply.release();
+        }
+    }
+
+    /**
+     * Handles a redirect of EXEC or of a queued command, in which case nothing was executed. Returns whether there was
+     * one.
+     */
+    private boolean handleRedirect(ByteBuf reply) {
+        Redirect redirect = firstError.isEmpty() ? redirects.parse(reply) : redirects.parse(firstError);
+        if (redirect == null || !RedisProtocol.isError(reply)) {
+            redirects.onTransactionAccepted(client);
+            return false;
+        }
+        if (!scheduleRetry(redirect)) {
+            pending.error(DISCARDED + " " + redirect.clientError());
+        }
+        return true;
+    }
+
+    private boolean scheduleRetry(@Nullable Redirect redirect) {
+        if (redirect == null) {
+            return false;
+        }
+        return resend == null
+                ? redirects.scheduleClientRetry(
+                        client, redirect, connection.node(), () -> command.reply(RespWriter::nullArray))
+                : redirects.scheduleRetry(command, redirect, connection.node(), 0, resend);
+    }
+
+    @Override
+    protected void onFailure(Failure failure) {
+        connection.abort();
+        if (scheduleRetry(redirects.fromFailure(failure, false))) {
+            return;
+        }
+        recordError(failure.error());
+        completeWithError(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + firstError);
+    }
+
+    private static boolean mayContainError(ByteBuf reply) {
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(RespConversions.toArgument("\r\n-")), reply.slice()) >= 0;
+    }
+}

@@ -1,0 +1,161 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeObserver;
+import dev.clockwise.wire.reply.InfoReply;
+import io.netty.channel.EventLoop;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Detects failovers behind a standalone node's address. If the server becomes a replica, stops responding, or reports a
+ * new run id, the affected connections are closed in all event loops. Thread-safe.
+ */
+final class StandaloneConnectionPolicy implements ConnectionPolicy {
+
+    private static final String REPLICA_REASON = "it is a replica: point its address at the primary";
+
+    private final Collection<FleetLoop> loops;
+    private final BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing;
+    private final Set<Endpoint> checksInFlight = ConcurrentHashMap.newKeySet();
+
+    /** The last run id seen at each address. */
+    private final Map<String, String> runIds = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the policy of standalone servers.
+     *
+     * @param loops may be filled later, before any loop connects
+     * @param fencing creates a loop's fence check, which runs the given role check first
+     */
+    StandaloneConnectionPolicy(
+            Collection<FleetLoop> loops, BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing) {
+        this.loops = loops;
+        this.fencing = fencing;
+    }
+
+    @Override
+    public Handshake.Step handshake(EventLoop loop) {
+        return fencing.apply(loop, this::verifyPrimary);
+    }
+
+    @Override
+    public void onHealthCheck(FleetLoop loop, Node node) {
+        checkRole(loop.connectionTo(node), false);
+    }
+
+    /**
+     * Rejects a replica and compares run ids. A DNS name may resolve to the old primary for a while after a failover.
+     */
+    private void verifyPrimary(Handshake handshake) {
+        CompletableFuture<?> unused = handshake
+                .client()
+                .info("replication")
+                .thenAccept(info -> {
+                    if (isReplica(info)) {
+                        handshake.refuse(REPLICA_REASON);
+                    }
+                })
+                .whenComplete((done, error) -> compareRunId(handshake));
+    }
+
+    private void compareRunId(Handshake handshake) {
+        String runId = handshake.runId();
+        if (handshake.isDone() || runId.equals(Handshake.UNKNOWN_RUN_ID)) {
+            return;
+        }
+        String previousRunId = runIds.put(handshake.address().toString(), runId);
+        if (previousRunId != null && !previousRunId.equals(runId)) {
+            for (FleetLoop loop : loops) {
+                loop.eventLoop()
+                        .execute(() -> loop.disconnect(
+                                "its address now points to another server",
+                                candidate -> candidate.runId().equals(previousRunId)
+                                        && NodeAddress.of(candidate.node()).equals(handshake.address())));
+            }
+        }
+    }
+
+    private static boolean isReplica(InfoReply info) {
+        return info.text("role").equals("slave");
+    }
+
+    /**
+     * Checks the server's role over an established connection.
+     *
+     * @param refusedWrite whether the server has replied READONLY, which identifies a replica if INFO is not permitted
+     */
+    private void checkRole(NodeConnection connection, boolean refusedWrite) {
+        Node node = connection.node();
+        if (connection.isReady() && checksInFlight.add(Endpoint.of(node))) {
+            String runId = connection.runId();
+            CompletableFuture<?> unused = NodeClient.over(connection)
+                    .info("replication")
+                    .whenComplete((info, error) -> {
+                        checksInFlight.remove(Endpoint.of(node));
+                        if (error == null
+                                ? isReplica(info)
+                                : refusedWrite
+                                        && NodeClient.CommandFailure.of(error).isErrorReply()) {
+                            disconnect(
+                                    node,
+                                    REPLICA_REASON,
+                                    candidate -> candidate.runId().equals(runId));
+                        }
+                    });
+        }
+    }
+
+    private void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
+        for (FleetLoop loop : loops) {
+            loop.eventLoop().execute(() -> loop.disconnect(node, reason, filter));
+        }
+    }
+
+    /** Returns an observer that reacts to READONLY replies and timeouts, and forwards other events. */
+    @Override
+    public NodeObserver observer(FleetLoop loop, NodeObserver next) {
+        return new NodeObserver() {
+            @Override
+            public void onConnected(Node node) {
+                next.onConnected(node);
+            }
+
+            @Override
+            public void onReadOnly(Node node) {
+                loop.sharedConnections(node).forEach(connection -> checkRole(connection, true));
+            }
+
+            @Override
+            public void onTimeout(Node node) {
+                disconnect(node, "it has stopped answering", NodeConnection::isBlocked);
+            }
+
+            @Override
+            public void onBusy(Node node) {
+                next.onBusy(node);
+            }
+
+            @Override
+            public void onConnectionLost(Node node, String reason) {
+                next.onConnectionLost(node, reason);
+            }
+
+            @Override
+            public void onConnectFailed(Node node, String reason) {
+                next.onConnectFailed(node, reason);
+            }
+        };
+    }
+}

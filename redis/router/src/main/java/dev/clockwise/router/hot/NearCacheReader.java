@@ -1,0 +1,224 @@
+package dev.clockwise.router.hot;
+
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.QueuedCommand;
+import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.resp.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves one event loop's reads of hot keys from the {@link NearCache}, with read-your-writes and monotonic reads per
+ * client. Each client has a barrier: the time at which its last write, or its last uncached read of a hot key, was
+ * answered. It only receives cached replies that were validated after that time. Confined to one event loop.
+ */
+public final class NearCacheReader {
+
+    private final class ClientState implements ClientContext.Attachment {
+        private final ClientContext client;
+
+        /** The sequence number of the last command that may have written, or that read a hot key from a node. */
+        private long lastBypassSequence;
+
+        /** Whether the barrier must still be advanced when that command is answered. */
+        private boolean barrierPending;
+
+        private long barrierNanos;
+
+        /**
+         * {@link HotKeySet#additions} at the client's last hot read. If it has changed, an earlier command may have
+         * read a key that has since become hot.
+         */
+        private long seenAdditions;
+
+        /** The read that is waiting for a cache fill, if any. */
+        private @Nullable Command awaitingFill;
+
+        private boolean filled;
+        private @Nullable CachedReply reply;
+
+        ClientState(ClientContext client) {
+            this.client = client;
+            this.seenAdditions = cache.keys().additions();
+            this.barrierNanos = loop.nanoTime() - TimeUnit.HOURS.toNanos(1);
+        }
+
+        @Override
+        public void onProgress() {
+            // Postponed reads leave gaps in the sequence numbers, so only an empty queue proves that all earlier
+            // commands are answered.
+            if (client.session().inFlight() == 0) {
+                onAnsweredUpTo(client.lastCommand());
+            }
+        }
+
+        void onAnsweredUpTo(long sequence) {
+            if (barrierPending && lastBypassSequence <= sequence) {
+                barrierPending = false;
+                barrierNanos = loop.nanoTime();
+            }
+        }
+
+        private void onBypass(long sequence) {
+            lastBypassSequence = Math.max(lastBypassSequence, sequence);
+            barrierPending = true;
+        }
+    }
+
+    private final FleetLoop loop;
+
+    private final NearCache cache;
+    private final Function<ClientContext, ClientState> newClientState = ClientState::new;
+
+    public NearCacheReader(FleetLoop loop, NearCache cache) {
+        this.loop = loop;
+        this.cache = cache;
+    }
+
+    /** Returns a backend that consults the cache before it uses the given one. */
+    public Backend wrap(Backend backend) {
+        return new NearCacheBackend(backend, this);
+    }
+
+    /**
+     * Answers a read from the cache and returns true, or else records that the command bypasses the cache.
+     *
+     * @throws HeldException if the command must wait for a fill, or for the client's earlier replies
+     */
+    boolean answerOrRecord(Command command, RoutePlanner planner) {
+        HotKeySet keys = cache.keys();
+        ClientState state = command.client().attachment(ClientState.class, newClientState);
+        if (command.treatment() == RoutingMode.LOCAL || (keys.isEmpty() && state.awaitingFill == null)) {
+            return false;
+        }
+        CommandSpec spec = command.spec();
+        Request request = command.request();
+        if (command.treatment() == RoutingMode.KEYED && spec.kind() == CommandKind.READ && spec.onlyKey() > 0) {
+            HotKey key = keys.find(request.frame(), request.start(spec.onlyKey()), request.length(spec.onlyKey()));
+            if (key == null && state.awaitingFill != command) {
+                return false;
+            }
+            CachedReply reply = lookUp(command, planner, keys, key, state);
+            if (reply != null) {
+                command.pending().complete(reply.reply(command.session().protocol()));
+                return true;
+            }
+        } else if (spec.kind() != CommandKind.READ) {
+            recordWrite(command, planner, keys);
+        }
+        state.onBypass(command.sequence());
+        return false;
+    }
+
+    /** Returns the cached reply, or null if the read must go to the node. */
+    private @Nullable CachedReply lookUp(
+            Command command, RoutePlanner planner, HotKeySet keys, @Nullable HotKey key, ClientState state) {
+        RoutingTable table = planner.table();
+        ClientContext client = command.client();
+        if (state.awaitingFill == command) {
+            return afterFill(key != null && cache.tracks(key, table), state);
+        }
+        long lastAnswered = command.sequence() - command.session().inFlight();
+        if (key == null
+                || !cache.tracks(key, table)
+                || !CacheableRead.isCacheable(command.spec())
+                || planner.needsConfirmation(command.spec())
+                || client.isWatching()
+                || command.sequence() != client.lastCommand()
+                || state.lastBypassSequence >= command.sequence()
+                || client.lastWrite() > lastAnswered) {
+            return null;
+        }
+        if (state.seenAdditions != keys.additions()) {
+            state.seenAdditions = keys.additions();
+            state.onBypass(command.sequence() - 1);
+        }
+        if (state.lastBypassSequence > lastAnswered) {
+            throw new HeldException();
+        }
+        state.onAnsweredUpTo(lastAnswered);
+        long now = loop.nanoTime();
+        CacheableRead query = CacheableRead.of(command.spec(), command.request());
+        CachedReply cached = cache.find(key, query, state.barrierNanos, now);
+        if (cached != null) {
+            return cached;
+        }
+        state.awaitingFill = command;
+        state.filled = false;
+        cache.requestFill(
+                key,
+                query,
+                state.barrierNanos,
+                reply -> loop.eventLoop().execute(() -> {
+                    if (state.awaitingFill == command) {
+                        state.filled = true;
+                        state.reply = reply;
+                        client.resume();
+                    }
+                }));
+        throw new HeldException();
+    }
+
+    private @Nullable CachedReply afterFill(boolean tracked, ClientState state) {
+        if (tracked && !state.filled) {
+            throw new HeldException();
+        }
+        CachedReply reply = state.reply;
+        state.awaitingFill = null;
+        state.reply = null;
+        return tracked && reply != null && cache.accepts(reply, loop.nanoTime()) ? reply : null;
+    }
+
+    private void recordWrite(Command command, RoutePlanner planner, HotKeySet keys) {
+        List<HotKey> written = new ArrayList<>(0);
+        if (command.treatment() == RoutingMode.EVERY && command.spec().kind() == CommandKind.DELETE) {
+            written.addAll(keys.all());
+        } else if (command.treatment() != RoutingMode.TRANSACTION
+                && command.spec().kind() != CommandKind.KEYLESS) {
+            collectHotKeys(planner.knownKeysOf(command.spec(), command.request()), keys, written);
+        }
+        invalidateBeforeReply(command, written);
+    }
+
+    /** Records the writes of a transaction that is about to be sent. */
+    void recordTransaction(Command exec, List<TransactionPart> parts) {
+        List<HotKey> written = new ArrayList<>(0);
+        for (TransactionPart part : parts) {
+            for (QueuedCommand queued : part.commands()) {
+                CommandKind kind = queued.spec().kind();
+                if (kind != CommandKind.READ && kind != CommandKind.KEYLESS) {
+                    collectHotKeys(queued.keys(), cache.keys(), written);
+                }
+            }
+        }
+        invalidateBeforeReply(exec, written);
+    }
+
+    /** Ensures that the other clients of this router see a write as soon as its own client does. */
+    private void invalidateBeforeReply(Command command, List<HotKey> written) {
+        if (!written.isEmpty()) {
+            command.pending().beforeWrite(() -> written.forEach(key -> key.onWrite(loop.nanoTime())));
+        }
+    }
+
+    private static void collectHotKeys(List<byte[]> names, HotKeySet keys, List<HotKey> into) {
+        for (byte[] name : names) {
+            HotKey key = keys.find(name);
+            if (key != null) {
+                into.add(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.clockwise.router.node;
+
+/**
+ * The purpose of a node connection, which determines how it reacts to a fence above its topology version.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public enum ConnectionRole {
+    /** Reloads the topology and continues with the newer version. */
+    ROUTER,
+    /** Stops, because a mover acts only under a version that it has published itself. */
+    MOVER,
+    /**
+     * Ignores fences, and has no version in its client name. For connections that access no keys, such as
+     * subscriptions.
+     */
+    OBSERVER
+}

@@ -1,0 +1,22 @@
+package dev.clockwise.router.node;
+
+import dev.clockwise.Node;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * Gives a connection access to its owner's topology version. Called in the connection's event loop.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+@FunctionalInterface
+public interface RoutingVersions {
+
+    /** Returns the topology version with which calls to this node are currently routed. */
+    long current(Node node);
+
+    /** Returns whether a command routed with an older version would still be sent to this node, without being held. */
+    default boolean stillRoutesTo(Node node, ByteBuf frame) {
+        return false;
+    }
+}

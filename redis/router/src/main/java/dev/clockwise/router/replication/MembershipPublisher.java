@@ -1,0 +1,77 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.VersionConflictException;
+import dev.clockwise.topology.document.Replication;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes a router's changes to the replication section of the topology, one at a time, and reports what blocks them.
+ * Confined to one event loop.
+ */
+final class MembershipPublisher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationSupervisor.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final TopologySource source;
+    private final FleetLoop loop;
+    private final ReplicationMeter meter;
+
+    /** The version that the last proposal tried to replace. */
+    private long proposedVersion = -1;
+
+    MembershipPublisher(TopologySource source, FleetLoop loop, ReplicationMeter meter) {
+        this.source = source;
+        this.loop = loop;
+        this.meter = meter;
+    }
+
+    /** Returns whether this membership is the latest and no replacement has been proposed. */
+    boolean canPropose(Membership membership) {
+        return proposedVersion != membership.version()
+                && source.current().version() == membership.version()
+                && !loop.isClosed();
+    }
+
+    /** Publishes a section by compare-and-set, which also aborts any move. {@code onPublished} runs only on success. */
+    void propose(Membership membership, Replication section, String description, Runnable onPublished) {
+        if (!canPropose(membership)) {
+            return;
+        }
+        proposedVersion = membership.version();
+        CompletionStage<?> unused = source.propose(
+                        membership.version(), membership.revision().thenMembers(section), "router: " + description)
+                .whenCompleteAsync(
+                        (revision, error) -> {
+                            if (error == null) {
+                                LOG.info("published version {}: {}", revision.version(), description);
+                                onPublished.run();
+                            } else if (!(ReplicationException.unwrap(error) instanceof VersionConflictException)) {
+                                onPublishFailed(membership, description, error);
+                            }
+                        },
+                        loop.eventLoop());
+    }
+
+    private void onPublishFailed(Membership membership, String description, Throwable error) {
+        reportProblem("this router cannot publish that " + description + " ("
+                + ReplicationException.of(error).text() + "): check that it reaches " + source.name()
+                + " and may write there");
+        loop.schedule(
+                RETRY_NANOS, () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);
+    }
+
+    /** Logs a problem unless it repeats the previous one. */
+    void reportProblem(String message) {
+        if (!message.equals(meter.problem)) {
+            meter.problem = message;
+            LOG.warn("{}", message);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.node.RedisProtocol;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A key that must be copied from its primary to its replicas after a command. Confined to one event loop. */
+final class PendingCopy {
+
+    /** Approximate memory per instance, excluding the key. */
+    private static final int OVERHEAD_BYTES = 160;
+
+    final byte[] key;
+
+    /**
+     * Selects the connection that carried the command. The key is read on the same one, so that the read cannot
+     * overtake the command.
+     */
+    final RedisProtocol protocol;
+
+    /** Fails if the command may have run before the primary recorded the topology version. */
+    final CompletableFuture<?> versionEntered;
+
+    /** When the callback is failed with a timeout. */
+    final long deadlineNanos;
+
+    /** The membership under which the key is copied. The key's primary has not changed since the command ran. */
+    Membership membership;
+
+    Holder primary;
+
+    /** Null once notified. The copy then continues only to keep the replicas consistent. */
+    Replicator.@Nullable Callback callback;
+
+    /** The highest version that a server has reported. Attempts under a lower version would be rejected. */
+    long requiredVersion;
+
+    /** After a rejection, the key is retried alone, because another key in its batch may have been the cause. */
+    int rejections;
+
+    /** The earliest time of the next attempt after a rejection. */
+    long notBeforeNanos;
+
+    String lastError = "its replicas did not answer";
+
+    /** The next copy of the same key in one batch. */
+    @Nullable
+    PendingCopy next;
+
+    PendingCopy(byte[] key, Replicator.WriteContext context, Replicator.Callback callback, long deadlineNanos) {
+        this.key = key;
+        this.protocol = context.protocol();
+        this.versionEntered = context.versionEntered();
+        this.membership = context.membership();
+        this.primary = context.primary();
+        this.callback = callback;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    int bytes() {
+        return key.length + OVERHEAD_BYTES;
+    }
+}

@@ -1,0 +1,217 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes out-of-sync nodes and readmits those that respond (rule K11). A restarted node first gets its new
+ * {@link Incarnation} published. All nodes that are ready are then published as joining in one version. Confined to one
+ * event loop.
+ */
+final class RejoinDetector {
+
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Backoff REJOIN_BACKOFF = Backoff.ofMillis(500, 30_000);
+
+    /** The rejoin delay doubles if a node fails again before it is in sync, or within this time afterward. */
+    private static final long FLAP_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final class FailureHistory {
+
+        boolean outOfSync;
+        boolean inSync = true;
+        int failures = 1;
+        long changedAtNanos;
+    }
+
+    private final Fleet fleet;
+    private final FleetLoop loop;
+    private final MembershipPublisher publisher;
+    private final Runnable onJoined;
+    private final Map<String, FailureHistory> histories = new HashMap<>();
+
+    /** Servers with a probe in flight or recently completed. */
+    private final Set<String> probing = new HashSet<>();
+
+    /** The probe results under {@link #version}, which are published together. */
+    private final Map<Holder, Incarnation> restarted = new LinkedHashMap<>();
+
+    private final Set<Holder> ready = new LinkedHashSet<>();
+    private long version = -1;
+
+    /** {@code onJoined} runs when this router has published a node as joining. */
+    RejoinDetector(Fleet fleet, MembershipPublisher publisher, Runnable onJoined) {
+        this.fleet = fleet;
+        this.loop = fleet.controlLoop();
+        this.publisher = publisher;
+        this.onJoined = onJoined;
+    }
+
+    void check(Membership membership) {
+        histories.keySet().removeIf(server -> membership.holderAt(server) == null);
+        if (membership.version() == version) {
+            publishProbeResults(membership);
+        }
+        version = membership.version();
+        restarted.clear();
+        ready.clear();
+        // Only one resync runs at a time.
+        boolean mayJoin = membership.revision().next().isEmpty()
+                && (membership.isInLegacyRecovery()
+                        || membership.section().members().stream().noneMatch(Member::isJoining));
+        for (Holder holder : membership.holders()) {
+            FailureHistory history = updateHistory(holder);
+            if (history != null
+                    && history.outOfSync
+                    && mayJoin
+                    && publisher.canPropose(membership)
+                    && probing.add(holder.server())) {
+                CompletableFuture<?> unused = probe(membership, holder, history).whenComplete((done, error) -> {
+                    // Align the probes in time, so that the nodes of a recovered zone rejoin together.
+                    loop.schedule(
+                            PROBE_INTERVAL_NANOS - Math.floorMod(loop.nanoTime(), PROBE_INTERVAL_NANOS),
+                            () -> probing.remove(holder.server()));
+                    if (error != null && ReplicationException.of(error).kind() == ReplicationException.Kind.REFUSED) {
+                        publisher.reportProblem(holder + " stays out of sync, because a server refuses a command ("
+                                + ReplicationException.of(error).text()
+                                + "): check the ACL and the state of the nodes");
+                    }
+                });
+            }
+        }
+    }
+
+    private void publishProbeResults(Membership membership) {
+        Replication section = membership.section();
+        List<String> changes = new ArrayList<>();
+        for (Map.Entry<Holder, Incarnation> entry : restarted.entrySet()) {
+            String id = entry.getKey().node().id();
+            Incarnation found = entry.getValue();
+            if (section.members().stream().anyMatch(other -> other.incarnation().equals(found.name()))) {
+                publisher.reportProblem(entry.getKey() + " is the server of another node: give it its own");
+            } else {
+                section = section.withRestarted(id, found.name(), found.previous());
+                boolean empty = section.member(id).orElseThrow().missing() == Member.Missing.ALL;
+                changes.add(entry.getKey() + (empty ? " is back, empty" : " has restarted"));
+            }
+        }
+        if (!changes.isEmpty()) {
+            publisher.propose(membership, section, Formatting.list(changes, 3), () -> {});
+        } else if (!ready.isEmpty()) {
+            for (Holder holder : ready) {
+                section = section.with(holder.member().withState(Member.State.JOINING));
+                changes.add(holder + " is joining");
+            }
+            publisher.propose(membership, section, Formatting.list(changes, 3), onJoined);
+        }
+    }
+
+    private @Nullable FailureHistory updateHistory(Holder holder) {
+        long now = loop.nanoTime();
+        boolean outOfSync = !holder.receivesWrites();
+        FailureHistory history = histories.get(holder.server());
+        if (history == null && outOfSync) {
+            history = new FailureHistory();
+            history.changedAtNanos = now - FLAP_WINDOW_NANOS;
+            histories.put(holder.server(), history);
+        }
+        if (history != null && history.outOfSync != outOfSync) {
+            if (outOfSync) {
+                boolean flapping = !history.inSync || now - history.changedAtNanos < FLAP_WINDOW_NANOS;
+                history.failures = flapping ? history.failures + 1 : 1;
+            }
+            history.outOfSync = outOfSync;
+            history.changedAtNanos = now;
+        }
+        if (history != null && history.inSync != holder.isInSync()) {
+            history.inSync = holder.isInSync();
+            history.changedAtNanos = now;
+        }
+        return history;
+    }
+
+    private CompletableFuture<?> probe(Membership membership, Holder holder, FailureHistory history) {
+        NodeConnection connection =
+                loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
+        return Incarnation.claim(NodeClient.over(connection), holder.member().incarnation(), loop.random())
+                .whenComplete((found, error) -> connection.close())
+                .thenCompose(found -> {
+                    if (membership.version() != version) {
+                        return CompletableFuture.<Void>completedFuture(null);
+                    } else if (!found.name().equals(holder.member().incarnation())) {
+                        restarted.put(holder, found);
+                    } else if (membership.isReachable(holder)
+                            && isUp(holder)
+                            && loop.nanoTime() - history.changedAtNanos
+                                    >= REJOIN_BACKOFF.delayNanos(history.failures)) {
+                        return checkReadyToJoin(membership, holder, found);
+                    }
+                    return CompletableFuture.<Void>completedFuture(null);
+                });
+    }
+
+    private boolean isUp(Holder holder) {
+        return fleet.statuses().stream()
+                .anyMatch(status -> status.node().id().equals(holder.node().id()) && status.state() == NodeState.UP);
+    }
+
+    /** Marks a node as ready if every router can reach it. A router that cannot would fail it over again. */
+    private CompletableFuture<Void> checkReadyToJoin(Membership membership, Holder holder, Incarnation found) {
+        Holder peer = membership.holders().stream()
+                .filter(other -> other.receivesWrites() && membership.isReachable(other))
+                .findFirst()
+                .orElse(holder);
+        // The resync needs every in-sync node.
+        if (!publisher.canPropose(membership)
+                || membership.holders().stream()
+                        .anyMatch(other -> other.isInSync() && !membership.isReachable(other))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        NodeClient peerClient = NodeClient.over(loop.connectionTo(peer.node()));
+        CompletableFuture<RouterList> routersAtPeer = RouterList.fetch(peerClient);
+        CompletableFuture<Map<String, Long>> versionsAtNode =
+                RouterList.fetchVersions(NodeClient.over(loop.connectionTo(holder.node())));
+        CompletableFuture<Integer> format = Incarnation.dumpFormat(peerClient);
+        return CompletableFuture.allOf(routersAtPeer, versionsAtNode, format).thenRun(() -> {
+            // A server may still list a connection that its router has abandoned; such a connection has an old version.
+            List<String> disconnected = routersAtPeer.join().versions().entrySet().stream()
+                    .filter(router -> router.getValue() >= membership.version()
+                            && versionsAtNode.join().getOrDefault(router.getKey(), -1L) < membership.version())
+                    .map(Map.Entry::getKey)
+                    .toList();
+            List<String> outdated = routersAtPeer.join().outdated();
+            if (format.join() != found.dumpFormat() && !outdated.isEmpty()) {
+                publisher.reportProblem(holder + " stays out of sync, because its DUMP format is " + found.dumpFormat()
+                        + " while " + peer + " uses " + format.join() + ", and router " + Formatting.list(outdated, 3)
+                        + " runs an older release that cannot copy between them: upgrade or stop that router");
+            } else if (!disconnected.isEmpty()) {
+                publisher.reportProblem(
+                        holder + " stays out of sync, because router " + Formatting.list(disconnected, 3)
+                                + " has no connection to it: check that router's network and log");
+            } else if (membership.version() == version) {
+                ready.add(holder);
+            }
+        });
+    }
+}

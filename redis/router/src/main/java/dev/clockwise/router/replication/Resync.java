@@ -1,0 +1,328 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the keys that rejoining nodes, or the new replicas of a move, may lack (rule K12). It uses hinted handoff if
+ * the hints are complete, and scans all keys otherwise.
+ *
+ * <p>A resync runs concurrently with client writes; per-key sequence numbers on the targets keep an older copy from
+ * overwriting a newer one. Any process may run or repeat a resync. An instance is single-use, and confined to its
+ * clients' event loop.
+ */
+public final class Resync {
+
+    /** Progress reports keep other routers from taking over. */
+    private static final int PAGES_PER_REPORT = 16;
+
+    private static final byte[] HINTS = RespConversions.toArgument(ReservedKeys.REPLICATION + ":hints");
+
+    /** Throttles a resync. */
+    public interface Pacer {
+
+        /** No pauses. Each source has one page in flight. */
+        Pacer UNTHROTTLED = (keys, bytes) -> CompletableFuture.completedFuture(null);
+
+        /** Returns the SCAN COUNT. */
+        default int pageSize() {
+            return 100;
+        }
+
+        /** Returns a future that completes when the next page may start. */
+        CompletableFuture<?> afterPage(int keys, long bytes);
+    }
+
+    /** How to handle a key whose last in-sync holders are down or have lost their data. */
+    public enum OnLoss {
+        /** Leaves the key unavailable. */
+        KEEP,
+        /** Copies the key from the node with the most recent data. */
+        USE_BEST_COPY,
+        /** Deletes the key, so that no stale value is served. */
+        DELETE
+    }
+
+    private final Membership membership;
+    private final OnLoss onLoss;
+    private final ServerConditions conditions = new ServerConditions();
+    private final Function<Holder, NodeClient> connector;
+    private final Pacer pacer;
+    private final Map<String, NodeClient> clients = new HashMap<>();
+    private final ReplicaSet replicaSet = new ReplicaSet();
+    private final AtomicLong keys = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong scanned = new AtomicLong();
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
+    private long pages;
+    private long deleted;
+    private boolean hinted;
+
+    /** Creates a resync. {@code connector} is called once per server, and its clients must not reconnect. */
+    public Resync(Membership membership, Function<Holder, NodeClient> connector, Pacer pacer, OnLoss onLoss) {
+        this.onLoss = onLoss;
+        this.membership = membership;
+        this.connector = connector;
+        this.pacer = pacer;
+    }
+
+    /** Returns the number of keys copied so far. Thread-safe. */
+    public long keys() {
+        return keys.get();
+    }
+
+    /** Returns the number of bytes copied so far. Thread-safe. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    /** Returns the number of keys scanned so far. Thread-safe. */
+    public long scanned() {
+        return scanned.get();
+    }
+
+    /** Returns the number of stale copies of lost keys that were deleted. */
+    long deleted() {
+        return deleted;
+    }
+
+    /** Returns whether hinted handoff was used instead of a full scan. */
+    boolean wasHinted() {
+        return hinted;
+    }
+
+    private NodeClient clientFor(Holder holder) {
+        return clients.computeIfAbsent(holder.server(), server -> connector.apply(holder));
+    }
+
+    /** Runs the resync. The future fails on the first error. */
+    public CompletableFuture<Void> run() {
+        List<Holder> live =
+                membership.holders().stream().filter(Holder::receivesWrites).toList();
+        List<Holder> targets = live.stream()
+                .filter(holder ->
+                        !holder.isInSync() || membership.revision().next().isPresent() || membership.mayLackCopies())
+                .toList();
+        List<CompletableFuture<ReplicationScript.Report>> entries =
+                live.stream().map(holder -> failFast(enterVersion(holder))).toList();
+        CompletableFuture<?> unused = failFast(Futures.allOf(entries)
+                .thenCompose(entered -> {
+                    hinted = membership.hintsSince() != 0
+                            && entries.stream().allMatch(entry -> entry.join().hintsComplete());
+                    // Scan the targets' existing keys first; a later scan would also find the newly copied keys.
+                    return hinted
+                            ? scanAll(live, false)
+                            : scanAll(targets, true).thenCompose(done -> scanAll(live, false));
+                })
+                .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
+                .thenAccept(result::complete));
+        return result;
+    }
+
+    private CompletableFuture<ReplicationScript.Report> enterVersion(Holder holder) {
+        CompletableFuture<ReplicationScript.Report> entry = Incarnation.verify(clientFor(holder), membership, holder);
+        return holder.member().isJoining()
+                ? entry.thenCompose(
+                        report -> disconnectOldMovers(clientFor(holder)).thenApply(done -> report))
+                : entry;
+    }
+
+    /**
+     * Kills the connections of older movers on a joining node (rule M2). Moves skip out-of-sync nodes, so an earlier
+     * mover's cleanup may still be in flight and could delete keys that the node now holds again.
+     */
+    private CompletableFuture<Void> disconnectOldMovers(NodeClient server) {
+        return server.clients()
+                .thenCompose(clients -> Futures.allOf(clients.stream()
+                        .filter(client ->
+                                client.name().isMover() && client.name().hasVersion())
+                        .filter(client -> client.name().version() < membership.version())
+                        .map(client -> server.execute("CLIENT", "KILL", "ID", client.id()))
+                        .toList()));
+    }
+
+    /** Fails if a server evicted its hints during the scan. */
+    private CompletableFuture<Void> requireHints(List<Holder> live) {
+        return Futures.allOf(live.stream()
+                .map(holder -> ReplicationScript.enterVersion(clientFor(holder), membership, holder)
+                        .thenAccept(report -> {
+                            if (!report.hintsComplete()) {
+                                throw new ReplicationException(
+                                        ReplicationException.Kind.RETRY, holder + " has lost its hints");
+                            }
+                        }))
+                .toList());
+    }
+
+    private <T> CompletableFuture<T> failFast(CompletableFuture<T> step) {
+        return step.whenComplete((done, error) -> {
+            if (error != null) {
+                result.completeExceptionally(ReplicationException.unwrap(error));
+            }
+        });
+    }
+
+    private CompletableFuture<Void> scanAll(List<Holder> holders, boolean asTarget) {
+        List<CompletableFuture<Void>> scans = new ArrayList<>();
+        for (Holder holder : holders) {
+            CompletableFuture<Void> scan = new CompletableFuture<>();
+            scans.add(scan);
+            scanPage(holder, asTarget, hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys(), scan);
+        }
+        return Futures.allOf(scans);
+    }
+
+    private void scanPage(Holder holder, boolean asTarget, ScanCursor cursor, CompletableFuture<Void> scan) {
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture<Value> reply = clientFor(holder).execute(cursor.nextCommand(pacer.pageSize()));
+        CompletableFuture<?> unused = failFast(reply.thenCompose(page -> {
+            List<byte[]> toCopy = selectKeys(holder, asTarget, cursor.advance(page));
+            return reportProgress()
+                    .thenCompose(reported -> deleteLost(holder, toCopy))
+                    .thenCompose(dropped -> copy(toCopy, true))
+                    .thenCompose(copiedBytes -> pacer.afterPage(toCopy.size(), copiedBytes))
+                    .thenRun(() -> {
+                        if (cursor.hasNext()) {
+                            scanPage(holder, asTarget, cursor, scan);
+                        } else {
+                            scan.complete(null);
+                        }
+                    });
+        }));
+    }
+
+    /** Returns the keys of a page that this server must receive (if {@code asTarget}) or supply. */
+    private List<byte[]> selectKeys(Holder holder, boolean asTarget, List<Value> found) {
+        scanned.addAndGet(found.size());
+        List<byte[]> toCopy = new ArrayList<>();
+        for (Value item : new LinkedHashSet<>(found)) {
+            byte[] key = ((Value.Text) item).bytes();
+            int index = replicaSet.load(membership, key).indexOf(holder);
+            Holder source = source();
+            boolean isSource = source != null && source.server().equals(holder.server());
+            boolean wanted = asTarget
+                    ? index >= 0 && !isSource && replicaSet.needsResync(index)
+                    : isSource
+                            && IntStream.range(0, replicaSet.size())
+                                    .anyMatch(i -> i != index && replicaSet.needsResync(i));
+            if (wanted && !ReservedKeys.contains(key)) {
+                toCopy.add(key);
+            }
+        }
+        return toCopy;
+    }
+
+    /** Returns the source for the key loaded in the replica set, or null if it has none. */
+    private @Nullable Holder source() {
+        Holder complete = replicaSet.completeCopy();
+        if (complete != null && complete.receivesWrites()) {
+            return complete;
+        }
+        return onLoss == OnLoss.USE_BEST_COPY || membership.isInLegacyRecovery() ? replicaSet.bestCopy() : null;
+    }
+
+    private CompletableFuture<?> deleteLost(Holder holder, List<byte[]> toCopy) {
+        List<byte[]> lost = new ArrayList<>();
+        for (int i = 0; onLoss != OnLoss.KEEP && membership.mayLackCopies() && i < toCopy.size(); i++) {
+            replicaSet.load(membership, toCopy.get(i));
+            if (source() == null) {
+                lost.add(toCopy.get(i));
+                deleted++;
+            }
+        }
+        return lost.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : ReplicationScript.call(clientFor(holder), "drop", membership, holder, lost);
+    }
+
+    private CompletableFuture<Void> reportProgress() {
+        return pages++ % PAGES_PER_REPORT != 0
+                ? CompletableFuture.completedFuture(null)
+                : Futures.allOf(membership.holders().stream()
+                        .filter(holder -> holder.member().isJoining())
+                        .map(holder ->
+                                ReplicationScript.reportResyncProgress(clientFor(holder), membership, holder, keys()))
+                        .toList());
+    }
+
+    /**
+     * Copies distinct keys from their primaries to all replicas. Use this instead of {@link #run} to repair known keys.
+     */
+    public CompletableFuture<Long> repair(List<byte[]> keyNames) {
+        return copy(keyNames, false);
+    }
+
+    /** Copies keys and returns their total size. */
+    private CompletableFuture<Long> copy(List<byte[]> keyNames, boolean resyncOnly) {
+        Map<Holder, List<KeyCopy>> bySource = new LinkedHashMap<>();
+        for (byte[] key : keyNames) {
+            replicaSet.load(membership, key);
+            Holder source = source();
+            if (source != null) {
+                bySource.computeIfAbsent(source, none -> new ArrayList<>()).add(new KeyCopy(key));
+            }
+        }
+        bySource.forEach(
+                (source, items) -> new Transfer(membership, source, this::clientFor, replicaSet, resyncOnly, conditions)
+                        .run(clientFor(source), items));
+        List<KeyCopy> all = bySource.values().stream().flatMap(List::stream).toList();
+        return Futures.allOf(all.stream().map(item -> item.size).toList()).thenCompose(done -> {
+            long size = all.stream()
+                    .mapToLong(item -> Math.max(0, item.size.join()))
+                    .sum();
+            List<byte[]> toRetry = all.stream()
+                    .filter(item -> item.size.join() < 0)
+                    .map(item -> item.key)
+                    .toList();
+            keys.addAndGet(all.size() - (long) toRetry.size());
+            bytes.addAndGet(size);
+            return toRetry.isEmpty()
+                    ? CompletableFuture.completedFuture(size)
+                    : copy(toRetry, resyncOnly).thenApply(retriedBytes -> size + retriedBytes);
+        });
+    }
+
+    private static final class KeyCopy extends Transfer.Item {
+
+        /** Negative if the key must be retried. */
+        final CompletableFuture<Integer> size = new CompletableFuture<>();
+
+        KeyCopy(byte[] key) {
+            super(key);
+        }
+
+        @Override
+        void onCopied(int inSyncReplicas, int copiedBytes) {
+            size.complete(copiedBytes);
+        }
+
+        @Override
+        void onFailed(Throwable cause) {
+            if (ReplicationException.of(cause).kind() == ReplicationException.Kind.RETRY) {
+                size.complete(-1);
+            } else {
+                size.completeExceptionally(cause);
+            }
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.Readmission;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
+import io.netty.util.concurrent.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the reroute failure policy: while a node is ejected, each of its keys is served by a fallback node, the
+ * next one in the key's preference list. To prevent stale reads, a key written to a fallback gets a short TTL and is
+ * deleted on both nodes before the owner serves again. Under fail-fast, no node is ever ejected. Thread-safe.
+ */
+public final class ReroutePolicy implements KeyPolicy, Readmission {
+
+    /*
+     * A write to a fallback makes the owner's value stale, and a later write to the owner makes the fallback's value
+     * stale. Both are therefore deleted before the owner serves again:
+     *
+     *   1. The owner passes its health checks. The next routing table rejects commands for its keys.
+     *   2. Each event loop adopts that table and waits for its outstanding replies from the fallbacks.
+     *   3. The rerouted keys are deleted on the fallbacks, and then on the owner.
+     *   4. The owner serves again. A fallback that is down at this point deletes the keys when it recovers.
+     *
+     * If a fallback recovers while the owner is still down, a second fallback has taken writes in the meantime, so the
+     * rerouted keys are deleted on all fallbacks first.
+     *
+     * If too many keys were rerouted to track, the owner is flushed instead, and is not rerouted again until the keys on
+     * its fallbacks have expired. A write that was in flight when the owner failed cannot arrive after step 3, because
+     * the old connections are killed first.
+     */
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReroutePolicy.class);
+
+    /** Emulates {@code PEXPIRE … LT}, which requires Redis 7.0. */
+    private static final byte[] CAP_TTL_SCRIPT = RespConversions.toArgument("local left = redis.call('pttl', KEYS[1])"
+            + " if left == -1 or left > tonumber(ARGV[1]) then redis.call('pexpire', KEYS[1], ARGV[1]) end");
+
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private final Ticker clock;
+
+    private final Duration fallbackTtl;
+    private final Map<String, ReroutedWrites> writesByOwner = new ConcurrentHashMap<>();
+    /** Keys that could not be deleted from a fallback node because it was itself ejected, by that node's id. */
+    private final Map<String, ReroutedWrites> deferredDeletes = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the policy.
+     *
+     * @param fallbackTtl the maximum time to live of a key written to a fallback node
+     */
+    public ReroutePolicy(Duration fallbackTtl, Ticker clock) {
+        this.clock = clock;
+        this.fallbackTtl = fallbackTtl;
+    }
+
+    @Override
+    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+        return !table.isRerouting() || !(table.isOut(owner) || table.isReturning(owner));
+    }
+
+    @Override
+    public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
+        if (!table.isOut(owner)) {
+            return table.isReturning(owner) ? recovering(owner) : new Route.To(owner, null);
+        }
+        if (use == Use.PINNED) {
+            return refused(owner, "is down, and a transaction or blocking command is not rerouted: nothing was sent");
+        }
+        if (table.moves(key)) {
+            // The fallback may be the move's target, where a rerouted write would corrupt the copy.
+            return refused(owner, "is down, and a key that moves is not rerouted: nothing was sent");
+        }
+        ReroutedWrites earlier = writesByOwner.get(owner.id());
+        if (earlier != null && earlier.isRerouteBlocked()) {
+            return refused(
+                    owner,
+                    "is down, and its fallback nodes may still have stale keys from the previous outage:"
+                            + " nothing was sent; try again in " + fallbackTtl.toSeconds() + " s");
+        }
+        for (Node next :
+                table.placement().owners(key, 0, key.length, table.active().size())) {
+            if (table.isReturning(next)) {
+                return recovering(next);
+            }
+            if (!table.isOut(next)) {
+                return new Route.To(next, use == Use.READ ? null : fallback -> recordWrite(owner, fallback, key));
+            }
+        }
+        return refused(owner, "is down, and so is every other node: nothing was sent");
+    }
+
+    private static Route recovering(Node node) {
+        return refused(node, "is recovering: nothing was sent; try again in a moment");
+    }
+
+    private static Route refused(Node node, String reason) {
+        return new Route.Refused(HealthCause.NODE_DOWN, node, "NODEDOWN node " + node.quotedId() + " " + reason);
+    }
+
+    /** Records a key written to a fallback node, and caps its TTL there. */
+    private CompletionStage<?> recordWrite(Node owner, NodeConnection fallback, byte[] key) {
+        writesByOwner
+                .computeIfAbsent(owner.id(), id -> new ReroutedWrites(owner, fallbackTtl, clock))
+                .recordWrite(fallback.node(), key);
+        byte[] millis = RespConversions.toArgument(Long.toString(fallbackTtl.toMillis()));
+        CompletableFuture<Value> shortened =
+                NodeClient.over(fallback).execute("EVAL", CAP_TTL_SCRIPT, "1", key, millis);
+        CompletableFuture<?> unused = shortened
+                // The node may forbid scripts.
+                .exceptionallyCompose(error -> NodeClient.over(fallback).execute("PEXPIRE", key, millis, "LT"))
+                .whenComplete((done, error) -> {
+                    if (error != null
+                            && NodeClient.CommandFailure.of(error).isErrorReply()
+                            && !warned.getAndSet(true)) {
+                        LOG.warn(
+                                "keys on fallback node {} do not expire ({}): allow EVAL and PEXPIRE there",
+                                fallback.node().quotedId(),
+                                NodeClient.CommandFailure.of(error).error());
+                    }
+                });
+        return shortened.handle((done, error) -> key); // the write succeeds even if setting the TTL fails
+    }
+
+    /** Discards the records of nodes that were removed from the topology while they were down. */
+    private void discardRemovedNodes(RoutingTable table) {
+        writesByOwner.forEach((id, writes) -> {
+            if (table.topology().node(id).isEmpty() && writesByOwner.remove(id, writes)) {
+                writes.discard();
+            }
+        });
+    }
+
+    /**
+     * Returns a watcher that deletes rerouted keys from their new owners after a move, because the move copied the
+     * original owners' stale values. It must be registered with the given loop.
+     */
+    public TableWatcher moveWatcher(FleetLoop loop, RoutingTable initial) {
+        AtomicReference<RoutingTable> last = new AtomicReference<>(initial);
+        return current -> deleteMoved(loop, last.getAndSet(current), current);
+    }
+
+    private void deleteMoved(FleetLoop loop, RoutingTable before, RoutingTable current) {
+        if (writesByOwner.isEmpty() || before.topology().equals(current.topology())) {
+            return;
+        }
+        if (before.isMoving() || current.version() > before.version() + 1) {
+            MovingKeys moved = MovingKeys.of(before.placement(), current.placement());
+            writesByOwner.values().forEach(writes -> writes.deleteMoved(loop, moved));
+        }
+        discardRemovedNodes(current);
+    }
+
+    @Override
+    public CompletionStage<Void> readmit(Fleet fleet, Node node) {
+        FleetLoop controlLoop = fleet.controlLoop();
+        // Another loop may be about to write to a fallback, so wait for all loops first.
+        return awaitInFlight(fleet, List.of())
+                .thenComposeAsync(done -> deleteReroutedKeys(fleet, node), controlLoop.eventLoop())
+                .thenComposeAsync(done -> deleteForOtherOwners(fleet, node), controlLoop.eventLoop())
+                .thenComposeAsync(done -> runDeferredDeletes(controlLoop, node), controlLoop.eventLoop());
+    }
+
+    /**
+     * Deletes the rerouted keys of nodes that are still ejected, because the recovered node may become their fallback
+     * again.
+     */
+    private CompletableFuture<Void> deleteForOtherOwners(Fleet fleet, Node node) {
+        List<ReroutedWrites> others = writesByOwner.entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(node.id()))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (others.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RoutingTable table = fleet.table();
+        FleetLoop controlLoop = fleet.controlLoop();
+        List<Node> fallbacks = table.active().stream()
+                .filter(candidate ->
+                        !table.isOut(candidate) && others.stream().anyMatch(other -> other.hasWritten(candidate)))
+                .toList();
+        return awaitInFlight(fleet, fallbacks)
+                .thenComposeAsync(
+                        done -> Futures.allOf(others.stream()
+                                .peek(ReroutedWrites::blockRerouteIfOverflowed)
+                                .map(other -> deleteOnFallbacks(fleet, other, fallbacks))
+                                .toList()),
+                        controlLoop.eventLoop());
+    }
+
+    /** Runs the deletes that were deferred while this node was ejected. */
+    private CompletableFuture<Void> runDeferredDeletes(FleetLoop controlLoop, Node node) {
+        ReroutedWrites deferred = deferredDeletes.remove(node.id());
+        if (deferred == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return deferred.deleteOnOwner(controlLoop, node).whenComplete((done, error) -> {
+            if (error != null) {
+                deferredDeletes.merge(node.id(), deferred, (later, earlier) -> later.merge(earlier, node));
+            }
+        });
+    }
+
+    /** Deletes the keys that were rerouted away from this node, first on the fallbacks and then on the node itself. */
+    private CompletableFuture<Void> deleteReroutedKeys(Fleet fleet, Node node) {
+        ReroutedWrites writes = writesByOwner.get(node.id());
+        if (writes == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RoutingTable table = fleet.table();
+        FleetLoop controlLoop = fleet.controlLoop();
+        List<Node> fallbacks = table.active().stream()
+                .filter(candidate -> writes.hasWritten(candidate) && !table.isOut(candidate))
+                .toList();
+        return awaitInFlight(fleet, fallbacks)
+                .thenComposeAsync(done -> deleteOnFallbacks(fleet, writes, fallbacks), controlLoop.eventLoop())
+                .thenComposeAsync(done -> writes.deleteOnOwner(controlLoop, node), controlLoop.eventLoop())
+                .thenRun(() -> {
+                    if (writes.isCleared()) {
+                        writesByOwner.remove(node.id(), writes);
+                    }
+                });
+    }
+
+    /** Deletes rerouted keys on the given fallbacks, and then handles any other fallback that has some. */
+    private CompletableFuture<Void> deleteOnFallbacks(Fleet fleet, ReroutedWrites writes, List<Node> fallbacks) {
+        FleetLoop controlLoop = fleet.controlLoop();
+        return Futures.allOf(fallbacks.stream()
+                        .map(candidate -> writes.deleteOnFallback(controlLoop, candidate))
+                        .toList())
+                .thenComposeAsync(done -> deleteOrDeferRemaining(fleet, writes, fallbacks), controlLoop.eventLoop());
+    }
+
+    /**
+     * Defers the deletes for fallbacks that are ejected, and runs them now on fallbacks that have recovered in the
+     * meantime.
+     */
+    private CompletableFuture<Void> deleteOrDeferRemaining(Fleet fleet, ReroutedWrites writes, List<Node> cleaned) {
+        RoutingTable current = fleet.table();
+        FleetLoop controlLoop = fleet.controlLoop();
+        List<CompletableFuture<Void>> deletes = new ArrayList<>();
+        for (Node candidate : current.active()) {
+            if (current.isOut(candidate)) {
+                for (byte[] key : writes.writtenAt(candidate)) {
+                    deferredDeletes
+                            .computeIfAbsent(candidate.id(), id -> new ReroutedWrites(candidate, fallbackTtl, clock))
+                            .recordDeferred(candidate, key);
+                }
+            } else if (writes.hasWritten(candidate) && !cleaned.contains(candidate)) {
+                deletes.add(writes.deleteOnFallback(controlLoop, candidate));
+            }
+        }
+        return Futures.allOf(deletes);
+    }
+
+    /**
+     * Returns a future that completes when every event loop has the current table and all its replies from these nodes.
+     */
+    private static CompletableFuture<Void> awaitInFlight(Fleet fleet, List<Node> nodes) {
+        return fleet.inEachLoop(loop -> {
+            RoutingTable unused = loop.table();
+            return Futures.allOf(nodes.stream()
+                    .flatMap(node -> loop.sharedConnections(node).stream())
+                    .map(connection -> NodeClient.over(connection).execute("PING"))
+                    .toList());
+        });
+    }
+}

@@ -1,0 +1,459 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.Node;
+import dev.clockwise.hash.HashedPart;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.KeyPositions;
+import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Groups the keys of a request and selects their nodes under one routing table. The table determines a key's owner, and
+ * the {@link KeyPolicy} determines which node currently serves it. Methods throw {@link RefusedException} if a request
+ * cannot be served, and {@link HeldException} if it must wait.
+ *
+ * <p>This class implements the rules for standalone servers; other backends override the rules that differ. Not
+ * thread-safe.
+ */
+public class RoutePlanner {
+    /** The error for a key that has no owner. */
+    public static final String NO_OWNER =
+            "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
+
+    private final FleetLoop loop;
+    private final RoutingTable table;
+    private final KeyPolicy policy;
+    private final MultiKeyRule rule;
+
+    /** The key positions of the current request. */
+    private final KeyPositions keys = new KeyPositions();
+
+    /** A reusable buffer, so that typical keys need no allocation. */
+    private final byte[] scratch = new byte[4 << 10];
+
+    /** Creates the planner of one table in one event loop. */
+    public RoutePlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
+        this.loop = loop;
+        this.table = table;
+        this.policy = policy;
+        this.rule = rule;
+    }
+
+    public final RoutingTable table() {
+        return table;
+    }
+
+    /** The fast path: returns the owner of a single-key request, or null if the request needs a {@link #plan}. */
+    public final @Nullable Node singleKeyOwner(CommandSpec spec, Request request) {
+        int argument = spec.onlyKey();
+        if (argument == 0) {
+            return null;
+        }
+        byte[] key = key(request, argument);
+        Node owner = requireOwner(table.placement().owner(key, 0, request.length(argument)));
+        return policy.ownerServes(table, owner, key, request.length(argument)) ? owner : null;
+    }
+
+    /** Splits a request into parts. The caller keeps its reference to the request. */
+    public final RoutePlan plan(CommandSpec spec, Request request) {
+        if (spec.routingMode() == RoutingMode.EVERY) {
+            return new RoutePlan(
+                    everyNode().stream()
+                            .map(node -> unsplitPart(node, request, List.of()))
+                            .toList(),
+                    spec.aggregation());
+        }
+        boolean plainRead = spec.kind() == CommandKind.READ && !needsConfirmation(spec);
+        return plan(spec, request, routes(spec, request, plainRead ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE), rule);
+    }
+
+    /** Splits a request by the routes that {@link #routes} has just returned for it. */
+    protected final RoutePlan plan(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
+        if (spec.routingMode() != RoutingMode.SPLIT) {
+            requireTogether(spec, request, routes, keyRule);
+        } else if (!areInOneGroup(request, routes)) {
+            return split(spec, request, routes);
+        }
+        Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
+        return new RoutePlan(List.of(unsplitPart(node, request, routes)), ReplyAggregation.NONE);
+    }
+
+    /** Returns whether other nodes must confirm the result of a command. Such a command is neither cached nor rerouted. */
+    public boolean needsConfirmation(CommandSpec spec) {
+        return false;
+    }
+
+    /** Returns whether a command that was sent under an earlier version may remain blocked on its node. */
+    public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
+        // The mover waits for every connection to report the new version with CLIENT SETNAME, which a blocked
+        // connection cannot do.
+        return !(table.isMoving() && sentVersion < table.version())
+                && blockedKeys.stream().allMatch(key -> serves(node, key, KeyPolicy.Use.PINNED));
+    }
+
+    /** Returns the node for a blocking command. */
+    public final Node blockingNode(CommandSpec spec, Request request) {
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
+        requireTogether(spec, request, routes, rule);
+        return routes.isEmpty() ? anyNode() : routes.get(0).node();
+    }
+
+    /**
+     * Returns the node for a command of a transaction.
+     *
+     * @param pinned the transaction's node so far, or null
+     * @return {@code pinned} if the command has no key
+     */
+    public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
+        if (runsOnAnyNode(spec)) {
+            return pinned;
+        }
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
+        if (routes.isEmpty()) {
+            return pinned;
+        }
+        requireTogether(spec, request, routes, MultiKeyRule.SAME_NODE);
+        Node node = routes.get(0).node();
+        if (pinned != null && !pinned.id().equals(node.id())) {
+            throw CrossNodeErrors.inTransaction(table, spec, pinned, node);
+        }
+        return node;
+    }
+
+    /** Plans one command of a split transaction, or returns null if any node can execute it. */
+    public final @Nullable RoutePlan transactionPlan(CommandSpec spec, Request request) {
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
+        return routes.isEmpty() ? null : plan(spec, request, routes, MultiKeyRule.SAME_NODE);
+    }
+
+    /** Returns whether a transaction may be split into one transaction for each node. */
+    public boolean maySplitTransactions() {
+        return true;
+    }
+
+    /** Returns whether every node delivers every published message, so that subscribers must choose one source. */
+    public boolean broadcastsMessages() {
+        return false;
+    }
+
+    /** Returns whether a node can still be the source of broadcast messages. */
+    public boolean isMessageSource(Node node) {
+        return table.has(Endpoint.of(node));
+    }
+
+    /** Returns whether any node can execute a command although it names a channel. */
+    public final boolean runsOnAnyNode(CommandSpec spec) {
+        return broadcastsMessages() && spec.name().equals("publish");
+    }
+
+    /** Refuses a command that may not share a transaction with this key, even if both are at one node. */
+    public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
+
+    /** Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node, which may be a stray key. */
+    public boolean isListed(Node node, byte[] key) {
+        return serves(node, key, KeyPolicy.Use.READ);
+    }
+
+    /** Returns a number that changes when scans must restart although the servers are the same. All routers agree on it. */
+    public long cursorEpoch() {
+        return table.topology().epoch();
+    }
+
+    /** Returns the node for all keys of a transaction, or null if they are not on one node. */
+    public @Nullable Node transactionNode(List<byte[]> transactionKeys) {
+        List<Route.To> routes = new ArrayList<>(transactionKeys.size());
+        for (byte[] key : transactionKeys) {
+            routes.add(requireServed(
+                    policy.route(table, requireOwner(table.placement().owner(key)), key, KeyPolicy.Use.PINNED)));
+        }
+        return areAtOneNode(routes) ? routes.get(0).node() : null;
+    }
+
+    /** Holds a command that may touch any key while a cutover is in progress. */
+    public final void holdDuringCutover() {
+        if (table.isSwitching()) {
+            throw table.isOverdue() ? new RefusedException(HoldPolicy.OVERDUE_ERROR) : new HeldException();
+        }
+    }
+
+    /** Returns whether the node with this id and address currently serves a key. */
+    public final boolean serves(Node node, byte[] key, KeyPolicy.Use use) {
+        return servesUnder(table, node, key, use);
+    }
+
+    /** Like {@link #serves}, under a later table. */
+    public final boolean servesUnder(RoutingTable later, Node node, byte[] key, KeyPolicy.Use use) {
+        return !ReservedKeys.contains(key)
+                && Endpoint.of(servingNode(later, policy, key, use)).equals(Endpoint.of(node));
+    }
+
+    /** Returns the node that currently serves a key, or {@link Node#NONE}. Thread-safe. */
+    public static Node servingNode(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
+        Node owner = table.placement().owner(key);
+        if (owner.isNone() || policy.ownerServes(table, owner, key, key.length)) {
+            return owner;
+        }
+        return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
+    }
+
+    /**
+     * Returns the owner of a key or channel, or its primary under replication. The result depends only on the topology
+     * document, so that all routers choose the same node.
+     */
+    public static Node ownerOf(RoutingTable table, byte[] name) {
+        Membership membership = table.membership();
+        return membership == null || membership.isHealthy()
+                ? table.placement().owner(name)
+                : ReplicaSet.threadLocal()
+                        .load(membership, name)
+                        .channelHolder()
+                        .node();
+    }
+
+    /** Returns copies of a request's keys or channels. */
+    public final List<byte[]> keysOf(CommandSpec spec, Request request) {
+        findKeys(spec, request);
+        List<byte[]> copies = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            copies.add(copy(request, keys.argument(i)));
+        }
+        return copies;
+    }
+
+    /** Like {@link #keysOf}, but returns an empty list if the keys cannot be determined. */
+    public final List<byte[]> knownKeysOf(CommandSpec spec, Request request) {
+        try {
+            return keysOf(spec, request);
+        } catch (RefusedException unknown) {
+            return List.of();
+        }
+    }
+
+    /** Returns the node that currently serves a key's reads, or {@link Node#NONE}. */
+    public final Node reader(byte[] key) {
+        return servingNode(table, policy, key, KeyPolicy.Use.READ);
+    }
+
+    /** Returns a node for a command without keys. */
+    public final Node anyNode() {
+        return requireOwner(loop.anyNode());
+    }
+
+    /** Returns all nodes that serve keys, or throws if there is none. */
+    public List<Node> everyNode() {
+        if (table.active().isEmpty()) {
+            throw new RefusedException(NO_OWNER);
+        }
+
+        return table.serving();
+    }
+
+    /** Like {@link #everyNode}, for a command that must reach every key. */
+    public List<Node> nodesWithAllKeys() {
+
+        return everyNode();
+    }
+
+    protected final void findKeys(CommandSpec spec, Request request) {
+        int unused =
+                spec.routingMode() == RoutingMode.CHANNEL ? spec.channels(request, keys) : spec.keys(request, keys);
+        String error = keys.error();
+        if (error != null) {
+            throw new RefusedException(error);
+        }
+    }
+
+    /** Returns the route of each key, hashing each key once. */
+    protected final List<Route.To> routes(CommandSpec spec, Request request, KeyPolicy.Use use) {
+        if (spec.routingMode() == RoutingMode.CHANNEL) {
+            return List.of(new Route.To(requireOwner(channelNode(spec, request)), null));
+        }
+        findKeys(spec, request);
+        if (keys.size() == 0 && spec.isScript()) {
+            holdDuringCutover();
+        }
+        List<Route.To> routes = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] key = key(request, keys.argument(i));
+            int length = request.length(keys.argument(i));
+            Node owner = requireOwner(table.placement().owner(key, 0, length));
+            routes.add(
+                    policy.ownerServes(table, owner, key, length)
+                            ? new Route.To(owner, null)
+                            : requireServed(policy.route(table, owner, copy(request, keys.argument(i)), use)));
+        }
+        return routes;
+    }
+
+    /**
+     * Returns the node for a channel command. A PUBLISH to a keyspace notification channel goes to the key's owner,
+     * because notifications from other nodes are filtered out.
+     */
+    public final Node channelNode(CommandSpec spec, Request request) {
+        findKeys(spec, request);
+        byte[] channel = copy(request, keys.argument(0));
+        byte[] key = spec.name().equals("publish")
+                ? Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copy(request, 2))
+                : null;
+        return ownerOf(table, key == null ? channel : key);
+    }
+
+    private static Route.To requireServed(Route route) {
+        if (route instanceof Route.To to) {
+            return to;
+        }
+        throw route instanceof Route.Refused refused ? new RefusedException(refused.error()) : new HeldException();
+    }
+
+    /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
+    protected final byte[] key(Request request, int argument) {
+        int length = request.length(argument);
+        byte[] key = length <= scratch.length ? scratch : new byte[length];
+        request.frame().getBytes(request.start(argument), key, 0, length);
+        if (ReservedKeys.contains(key, length)) {
+            String name = new String(key, 0, length, StandardCharsets.US_ASCII);
+            throw new RefusedException("ERR key '" + name + "' is reserved for "
+                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state")
+                    + "; choose another key");
+        }
+        return key;
+    }
+
+    private static Node requireOwner(Node node) {
+        if (node.isNone()) {
+            throw new RefusedException(NO_OWNER);
+        }
+        return node;
+    }
+
+    /** Refuses a request whose keys may not be used in one command. */
+    protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
+        if (routes.size() > 1
+                && !(areAtOneNode(routes)
+                        && (keyRule == MultiKeyRule.SAME_NODE || table.active().size() == 1 || haveOneTag(request)))) {
+            throw CrossNodeErrors.inCommand(
+                    table,
+                    spec,
+                    request,
+                    keys,
+                    routes.stream().map(Route.To::node).toList());
+        }
+    }
+
+    private static boolean areAtOneNode(List<Route.To> routes) {
+        for (Route.To route : routes) {
+            if (!route.node().equals(routes.get(0).node())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean haveOneTag(Request request) {
+        byte[] first = hashedPart(copy(request, keys.argument(0)));
+        return IntStream.range(1, keys.size())
+                .allMatch(i -> Arrays.equals(first, hashedPart(copy(request, keys.argument(i)))));
+    }
+
+    private byte[] hashedPart(byte[] key) {
+        if (!table.placement().hasPositions()) {
+            return key;
+        }
+        HashedPart part = table.placement().keyHash().hashedPart(key, 0, key.length);
+        return Arrays.copyOfRange(key, part.offset(), part.offset() + part.length());
+    }
+
+    /** Returns whether the keys of the current request are in one {@link #group}. */
+    protected boolean areInOneGroup(Request request, List<Route.To> routes) {
+        return areAtOneNode(routes);
+    }
+
+    /** Returns the group of the current request's key at an index. A command such as MGET is split into one part for each group. */
+    protected Object group(Request request, int key, Node node) {
+        return node.id();
+    }
+
+    /** Returns what errors call the groups, in the plural. */
+    protected String groupName() {
+        return "nodes";
+    }
+
+    /** Returns the positions of the current request's keys. */
+    protected final KeyPositions keys() {
+        return keys;
+    }
+
+    /** Builds the same command for each group, with only that group's keys. */
+    private RoutePlan split(CommandSpec spec, Request request, List<Route.To> routes) {
+        Map<Object, List<Integer>> keysByGroup = new LinkedHashMap<>();
+        for (int key = 0; key < routes.size(); key++) {
+            keysByGroup
+                    .computeIfAbsent(group(request, key, routes.get(key).node()), id -> new ArrayList<>())
+                    .add(key);
+        }
+        List<RoutePlan.Part> parts = new ArrayList<>();
+        int[] partOfKey = new int[routes.size()];
+        for (List<Integer> groupKeys : keysByGroup.values()) {
+            List<Route.To> groupRoutes = new ArrayList<>(groupKeys.size());
+            ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(32 + 64 * groupKeys.size());
+            RespWriter out = new RespWriter(frame, RespWriter.RESP2)
+                    .array(1 + spec.step() * groupKeys.size())
+                    .blob(request.argument(0));
+            for (int key : groupKeys) {
+                partOfKey[key] = parts.size();
+                groupRoutes.add(routes.get(key));
+                for (int i = 0; i < spec.step(); i++) {
+                    out.blob(request.argument(keys.argument(key) + i));
+                }
+            }
+            parts.add(part(groupRoutes.get(0).node(), frame, groupRoutes));
+        }
+        return new RoutePlan(parts, spec.aggregation(), partOfKey, groupName());
+    }
+
+    private static RoutePlan.Part unsplitPart(Node node, Request request, List<Route.To> routes) {
+        return part(node, request.frame().retainedDuplicate(), routes);
+    }
+
+    private static RoutePlan.Part part(Node node, ByteBuf frame, List<Route.To> routes) {
+        List<Route.FollowUp> followUps = new ArrayList<>();
+        for (Route.To route : routes) {
+            if (route.followUp() != null) {
+                followUps.add(route.followUp());
+            }
+        }
+        return new RoutePlan.Part(node, frame, followUps);
+    }
+
+    private static byte[] copy(Request request, int argument) {
+        return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
+    }
+
+    /** Refuses SELECT of any database other than 0. */
+    public static void requireDatabaseZero(Request select) {
+        if (!select.argumentEquals(1, "0")) {
+            throw new RefusedException("ERR SELECT is allowed for database 0 only: use /0 and a key prefix");
+        }
+    }
+}

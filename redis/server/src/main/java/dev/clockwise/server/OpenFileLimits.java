@@ -1,0 +1,50 @@
+package dev.clockwise.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.clockwise.router.node.DescriptorBudget;
+import java.lang.management.ManagementFactory;
+
+/** Divides the process's file descriptor limit ({@code ulimit -n}) among the admin server, nodes and clients. */
+public final class OpenFileLimits {
+
+    /** Reserved for topology files, certificates, listening sockets, the tutorial's Redis, and rejecting a client. */
+    private static final int RESERVED = 24;
+
+    /** Three for event polling and one for DNS resolution. */
+    private static final int PER_LOOP = 4;
+
+    /** One connection each for RESP2, RESP3, subscriptions, and killing a broken connection. */
+    private static final int PER_NODE_AND_LOOP = 4;
+
+    /** For the router's control connections and the pipes to an embedded server. */
+    private static final int PER_NODE = 4;
+
+    private static final int MAX_ADMIN_CONNECTIONS = 64;
+
+    private OpenFileLimits() {}
+
+    /** Returns the maximum number of concurrent admin connections. */
+    public static int forAdmin() {
+        return (int) Math.min(MAX_ADMIN_CONNECTIONS, limit() / 16);
+    }
+
+    /** Returns the descriptors to reserve for the given number of nodes, plus one node that may be added. */
+    static long forNodes(int nodes, int loops) {
+        return (nodes + 1L) * (PER_NODE + PER_NODE_AND_LOOP * (long) loops);
+    }
+
+    /** Returns the budget left for nodes and clients after starting the given event loops and the admin server. */
+    static DescriptorBudget remaining(int loops) {
+        long open = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getOpenFileDescriptorCount()
+                : 0;
+        return new DescriptorBudget(limit() - open - RESERVED - forAdmin() - PER_LOOP * (loops + 1L));
+    }
+
+    private static long limit() {
+        long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : 0;
+        return limit > 0 ? limit : Integer.MAX_VALUE;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.clockwise.server;
+
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.MemoryBudget;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The threads shared by all listeners of a server. Thread-safe.
+ *
+ * @param loops the event loops for client and node connections
+ * @param passwordExecutor a small pool that verifies passwords and rejects tasks when its queue is full
+ * @param certificateReloader the executor that reloads TLS certificates
+ */
+record ServerThreads(EventLoops loops, ExecutorService passwordExecutor, ScheduledExecutorService certificateReloader)
+        implements AutoCloseable {
+
+    private static final long POLL_MILLIS = 10;
+    private static final int MAX_QUEUED_PASSWORDS = 1024;
+
+    /** Starts the given number of event loops and the supporting executors. */
+    static ServerThreads start(int loops) {
+        int passwordThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+        ThreadPoolExecutor passwordExecutor = new ThreadPoolExecutor(
+                passwordThreads,
+                passwordThreads,
+                10,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_QUEUED_PASSWORDS),
+                new DefaultThreadFactory("clockwise-password", true));
+        passwordExecutor.allowCoreThreadTimeOut(true);
+        return new ServerThreads(
+                EventLoops.start("clockwise", loops, OpenFileLimits.remaining(loops), MemoryBudget.PROCESS),
+                passwordExecutor,
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-files", true)));
+    }
+
+    /** Polls until the condition is true or the timeout expires. */
+    void await(Duration timeout, BooleanSupplier condition) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadlineNanos < 0) {
+            Future<?> unused = loops.group()
+                    .next()
+                    .schedule(() -> {}, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly();
+        }
+    }
+
+    @Override
+    public void close() {
+        passwordExecutor.shutdownNow();
+        certificateReloader.shutdownNow();
+        loops.close();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Explanation;
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.json.ExplanationJson;
+import dev.clockwise.topology.json.Json;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code /explain} endpoint. Returns the lookup steps for a key, as in {@code clockwise explain --json}, and the
+ * live state of the key's nodes.
+ */
+final class ExplainEndpoint implements AdminEndpoint {
+
+    private static final String USAGE = "use /explain?key=user:42 (with binary bytes as %ff) or keyBase64=dXNlcjo0Mg==";
+    private static final int MAX_KEY_BYTES = 64 << 10;
+
+    private final AdminContext context;
+    private final boolean includeConnections;
+
+    /** Creates the endpoint. The event loops are queried only if {@code includeConnections} is set. */
+    ExplainEndpoint(AdminContext context, boolean includeConnections) {
+        this.context = context;
+        this.includeConnections = includeConnections;
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) throws InterruptedException {
+        query.allowOnly("cluster", "key", "keyBase64", "copies");
+        byte[] key = parseKey(query);
+        ServedCluster cluster = context.select(query);
+        RoutingTable table = cluster.fleet().table();
+        int copies = query.positiveInt("copies", table.topology().replicas(), Topology.MAX_REPLICAS);
+        Explanation explanation = table.placement().explain(key, copies);
+        Map<String, NodeSnapshot> statesById = new HashMap<>();
+        for (NodeSnapshot nodeState :
+                includeConnections ? NodeSnapshot.of(cluster, table) : NodeSnapshot.fromHealthChecks(cluster, table)) {
+            statesById.put(nodeState.node().id(), nodeState);
+        }
+        List<NodeSnapshot> states = explanation.owners().stream()
+                .flatMap(owner -> Stream.ofNullable(statesById.get(owner.id())))
+                .toList();
+        return AdminResponse.json(200, document -> {
+            ExplanationJson.write(document, explanation);
+            document.object(
+                    "router",
+                    () -> writeReplication(document, cluster, table, key)
+                            .text("version", context.version())
+                            .text("cluster", cluster.name())
+                            .number("epoch", table.topology().epoch())
+                            .text("policy", cluster.fleet().options().policy().word())
+                            .text("servedBy", servedBy(cluster.router().server(table, key), statesById))
+                            .objects("owners", states, state -> {
+                                document.text("node", state.node().id());
+                                state.write(document);
+                            }));
+        });
+    }
+
+    private static Json writeReplication(Json document, ServedCluster cluster, RoutingTable table, byte[] key) {
+        Membership membership = table.membership();
+        if (membership == null) {
+            return document.nullField("replication");
+        }
+        ReplicaSet set = new ReplicaSet().load(membership, key);
+        Holder primary = set.primary();
+        return document.object(
+                "replication",
+                () -> document.node("primary", primary == null ? Node.NONE : primary.node())
+                        .number("replicas", set.copies())
+                        .number("inSync", set.inSync())
+                        .number(
+                                "minInSync",
+                                cluster.fleet().options().replication().quorum(set.copies())));
+    }
+
+    /** Returns the id of the node that currently serves reads of the key, or null if it is unreachable. */
+    private static @Nullable String servedBy(Node server, Map<String, NodeSnapshot> statesById) {
+        NodeSnapshot state = server.isNone() ? null : statesById.get(server.id());
+        return state == null || !state.isUp() ? null : server.id();
+    }
+
+    /** Extracts the key from the {@code key} or {@code keyBase64} parameter. */
+    static byte[] parseKey(QueryParameters query) {
+        byte[] rawKey = query.bytesOf("key");
+        String base64Key = query.text("keyBase64");
+        if ((rawKey == null) == (base64Key == null)) {
+            throw new BadQueryException("the query must have exactly one of key and keyBase64 (had "
+                    + (rawKey == null ? "none" : "both") + "): " + USAGE);
+        }
+        byte[] key = rawKey != null ? rawKey : decodeBase64(String.valueOf(base64Key));
+        if (key.length > MAX_KEY_BYTES) {
+            throw new BadQueryException(
+                    "the key must have at most " + MAX_KEY_BYTES + " bytes (had " + key.length + ")");
+        }
+        return key;
+    }
+
+    private static byte[] decodeBase64(String text) {
+        try {
+            return Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadQueryException("keyBase64 must be valid Base64 (" + e.getMessage() + "): " + USAGE, e);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.HistoryEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Collects {@link FleetSnapshot} data for the web UI and {@code /status}. Thread-safe. */
+final class FleetCollector implements AutoCloseable {
+
+    private static final int MAX_HOT_KEYS = 5;
+
+    private final ServedCluster cluster;
+    private final NodeHistory nodeHistory;
+    private final FleetProbe probe;
+    private @Nullable Placement targetPlacement;
+    private @Nullable KeyFlows flows;
+
+    FleetCollector(ServedCluster cluster) {
+        this.cluster = cluster;
+        nodeHistory = new NodeHistory(cluster.fleet());
+        probe = new FleetProbe(cluster);
+    }
+
+    /** Samples the counters. Must be called once per second. */
+    void tick() {
+        nodeHistory.sample(System.nanoTime());
+        probe.closeIfIdle();
+    }
+
+    /** Queries the nodes for their sizes and clients. The returned future completes when they have responded. */
+    CompletableFuture<?> refresh() {
+        RoutingTable table = cluster.fleet().table();
+        probe.refresh(table, NodeSnapshot.fromHealthChecks(cluster, table));
+        return probe.refreshed();
+    }
+
+    /** Returns the current state, using the most recent responses from the nodes. */
+    FleetSnapshot snapshot() {
+        RoutingTable table = cluster.fleet().table();
+        Map<String, Double> shares = new HashMap<>();
+        // For Redis Cluster, count the assigned slots: the placement would attribute unassigned slots to nodes that do
+        // not serve them.
+        cluster.shares(table)
+                .nodes()
+                .forEach(nodeShare -> shares.put(
+                        nodeShare.node().id(),
+                        table.isCluster()
+                                ? (double) nodeShare.node().points().size() / ClusterView.SLOTS
+                                : nodeShare.share().toDouble()));
+        List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
+                .map(node -> new FleetSnapshot.NodeRow(
+                        node,
+                        shares.getOrDefault(node.node().id(), 0.0),
+                        nodeHistory.statsOf(node.status()),
+                        probe.size(node.node())))
+                .toList();
+        FleetProbe.Peers peers = probe.peers();
+        return new FleetSnapshot(
+                cluster,
+                table,
+                rows,
+                cluster.monitor().health(),
+                flows(table, peers.move()),
+                peers,
+                BusyKeySnapshot.of(cluster, MAX_HOT_KEYS));
+    }
+
+    /** Returns the most recent topology versions, oldest first. */
+    List<HistoryEntry> history() {
+        return probe.history();
+    }
+
+    private synchronized @Nullable KeyFlows flows(RoutingTable table, Optional<MoveReport> report) {
+        if (!table.isMoving()) {
+            return table.isCluster() ? report.map(KeyFlows::of).orElse(null) : null;
+        }
+        Placement after = table.afterMove().placement();
+        if (after != targetPlacement) {
+            targetPlacement = after;
+            flows = KeyFlows.between(table.placement(), after);
+        }
+        return flows;
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+    }
+}

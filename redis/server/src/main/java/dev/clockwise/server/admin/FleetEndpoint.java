@@ -1,0 +1,217 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Balance;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
+import dev.clockwise.server.health.HealthProblem;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code /page/fleet} endpoint, which provides the data for the web UI's fleet view. The response size is bounded,
+ * and no event loop is queried.
+ */
+final class FleetEndpoint implements AdminEndpoint {
+
+    private static final int MAX_NODES = 256;
+    private static final int MAX_HISTORIES = 48;
+    private static final int MAX_ROUTERS = 50;
+    private static final int MAX_REFILLS = 5;
+    private static final int MAX_TEXT_LENGTH = 200;
+
+    private final AdminContext context;
+    private final Map<String, FleetCollector> collectors;
+
+    FleetEndpoint(AdminContext context, Map<String, FleetCollector> collectors) {
+        this.context = context;
+        this.collectors = collectors;
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) {
+        query.allowOnly("cluster");
+        ServedCluster cluster = context.selectOrAll(query).get(0);
+        FleetCollector collector = Objects.requireNonNull(collectors.get(cluster.name()));
+        CompletableFuture<?> unused = collector.refresh();
+        FleetSnapshot fleet = collector.snapshot();
+        RoutingTable table = fleet.table();
+        Balance balance = cluster.shares(table);
+        return AdminResponse.json(200, json -> {
+            json.text("cluster", cluster.name())
+                    .objects(
+                            "clusters",
+                            context.clusters(),
+                            item -> json.text("name", item.name()).number("down", countDownNodes(item)))
+                    .text(
+                            "engine",
+                            table.isCluster()
+                                    ? "cluster"
+                                    : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
+                    .number("port", cluster.listener().address().getPort())
+                    .number("version", table.version())
+                    .text("method", balance.method().toString())
+                    .number("commandsPerSecond", Math.round(fleet.rate()))
+                    .objects("headlines", Headline.of(fleet), item -> writeHeadline(json, item));
+            writeNodes(json, fleet);
+            writeMoveAndResyncs(json, fleet);
+            writeHotKeys(json, fleet);
+            writeRouters(json, fleet);
+            writeHistory(json, collector.history());
+        });
+    }
+
+    private static long countDownNodes(ServedCluster cluster) {
+        return cluster.fleet().statuses().stream()
+                .filter(status -> status.state() == NodeState.DOWN)
+                .count();
+    }
+
+    static void writeHeadline(Json json, Headline headline) {
+        json.text("level", lowerCaseName(headline.level()))
+                .text("kind", headline.kind())
+                .text("title", headline.title())
+                .text("text", headline.text())
+                .text(
+                        "since",
+                        headline.since() == null ? null : headline.since().toString())
+                .text("command", headline.command());
+    }
+
+    private static String lowerCaseName(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static void writeNodes(Json json, FleetSnapshot fleet) {
+        long totalCommands = fleet.commands();
+        List<NodeRow> listed = fleet.rows().stream()
+                .sorted(Comparator.comparingInt(row -> -FleetSnapshot.severity(row, totalCommands)))
+                .limit(MAX_NODES)
+                .toList();
+        int[] index = {0};
+        json.number("nodeCount", fleet.rows().size()).objects("nodes", listed, row -> {
+            NodeHistory.TrafficStats traffic = row.traffic();
+            ReplicaSnapshot replica = row.snapshot().replica();
+            FleetProbe.Size size = row.size();
+            json.text("id", row.node().id())
+                    .weight("weight", row.node().weight())
+                    .text("state", fleet.stateOf(row))
+                    .text(
+                            "sync",
+                            replica == null ? null : replica.member().state().word())
+                    .text(
+                            "cause",
+                            Formatting.truncate(
+                                    fleet.faultOf(row)
+                                            .map(HealthProblem::detail)
+                                            .orElse(row.snapshot().cause()),
+                                    MAX_TEXT_LENGTH))
+                    .number("trouble", FleetSnapshot.severity(row, totalCommands))
+                    .number("share", row.share())
+                    .number("commandsPerSecond", Math.round(traffic.rate()))
+                    .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
+                    .count("keys", size == null ? null : size.keys())
+                    .count("bytes", size == null ? null : size.bytes())
+                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
+                    .array("history", index[0]++ < MAX_HISTORIES ? traffic.history() : List.<Long>of(), json::number);
+            writeNullable(json, "times", FleetSnapshot.loadRatio(row, totalCommands));
+            writeNullable(json, "p99Millis", traffic.p99Millis());
+        });
+    }
+
+    private static void writeNullable(Json json, String name, @Nullable Double number) {
+        if (number == null) {
+            json.nullField(name);
+        } else {
+            json.number(name, Math.rint(1000 * number) / 1000);
+        }
+    }
+
+    /** Writes the move and the resyncs in progress. */
+    static void writeMoveAndResyncs(Json json, FleetSnapshot fleet) {
+        if (fleet.isMoving()) {
+            MoveReport report = fleet.moveReport()
+                    .orElse(new MoveReport(fleet.table().isSwitching() ? "hold" : "copy", 0, 0, List.of()));
+            KeyFlows flows = fleet.flows();
+            json.object("move", () -> {
+                json.text("step", report.step()).number("done", report.done()).number("total", report.total());
+                if (flows != null) {
+                    flows.write(json);
+                }
+            });
+        } else {
+            json.nullField("move");
+        }
+        json.objects(
+                "refills",
+                fleet.rows().stream()
+                        .filter(NodeRow::isResyncing)
+                        .limit(MAX_REFILLS)
+                        .toList(),
+                row -> json.text("node", row.node().id())
+                        .number(
+                                "done",
+                                Objects.requireNonNull(row.snapshot().replica()).resyncedKeys())
+                        .number("total", fleet.expectedKeys(row)));
+    }
+
+    private static void writeHotKeys(Json json, FleetSnapshot fleet) {
+        HotKeyOptions options = fleet.cluster().listener().hotKeyOptions();
+        Instant now = Instant.now();
+        json.flag("detect", options.detect())
+                .objects(
+                        "keys",
+                        fleet.keys().stream()
+                                .filter(key -> key.load().hotFor() != null)
+                                .toList(),
+                        key -> HotKeysEndpoint.writeKey(json, key, options.names() == HotKeyOptions.Names.SHOWN, now));
+    }
+
+    /**
+     * Writes the connected routers. Versions are omitted for Redis Cluster, where each router numbers them
+     * independently.
+     */
+    static void writeRouters(Json json, FleetSnapshot fleet) {
+        boolean versionsComparable = !fleet.table().isCluster();
+        String ownName = fleet.cluster().fleet().options().nodes().name();
+        json.objects(
+                "routers",
+                fleet.peers().routers().stream().limit(MAX_ROUTERS).toList(),
+                router -> json.text("name", Formatting.truncate(router.name(), MAX_TEXT_LENGTH))
+                        .text("host", router.host())
+                        .flag("own", router.name().equals(ownName))
+                        .count("version", versionsComparable ? router.version() : null)
+                        .text(
+                                "state",
+                                versionsComparable && !router.name().equals(ownName)
+                                        ? lowerCaseName(router.state())
+                                        : null));
+    }
+
+    private static void writeHistory(Json json, List<HistoryEntry> entries) {
+        List<HistoryEntry> newestFirst = new ArrayList<>(entries);
+        Collections.reverse(newestFirst);
+        json.objects(
+                "history",
+                newestFirst,
+                entry -> json.number("version", entry.version())
+                        .text("when", entry.when().map(Instant::toString).orElse(null))
+                        .text("who", Formatting.truncate(Formatting.escape(entry.who()), MAX_TEXT_LENGTH))
+                        .text("command", Formatting.truncate(Formatting.escape(entry.command()), MAX_TEXT_LENGTH))
+                        .text("state", entry.revision().state().word())
+                        .number("nodes", entry.revision().topology().nodes().size()));
+    }
+}

@@ -1,0 +1,158 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.health.Health;
+import dev.clockwise.server.health.HealthProblem;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a fleet at one point in time, for the web UI and {@code /status}.
+ *
+ * @param flows the key movement of the move in progress; null if there is none or it has cut over
+ * @param peers the routers and mover found in one node's client list
+ */
+record FleetSnapshot(
+        ServedCluster cluster,
+        RoutingTable table,
+        List<NodeRow> rows,
+        Health health,
+        @Nullable KeyFlows flows,
+        FleetProbe.Peers peers,
+        List<BusyKeySnapshot> keys) {
+
+    /** Minimum number of commands for load ratios to be meaningful. */
+    private static final int MIN_COMMANDS = 200;
+
+    /** A node whose load is at least this multiple of its key share is listed before normal nodes. */
+    private static final double BUSY_LOAD_RATIO = 1.5;
+
+    /**
+     * Fraction of failed commands from which a node is reported. Applications normally cause a few errors themselves.
+     */
+    private static final double ERROR_RATE_THRESHOLD = 0.1;
+
+    /** One node, with its share of the keys. */
+    record NodeRow(
+            NodeSnapshot snapshot, double share, NodeHistory.TrafficStats traffic, FleetProbe.@Nullable Size size) {
+
+        Node node() {
+            return snapshot.node();
+        }
+
+        boolean isDown() {
+            return !snapshot.isUp();
+        }
+
+        boolean isReturning() {
+            return snapshot.status().state() == NodeState.RETURNING;
+        }
+
+        boolean hasHighErrorRate() {
+            return !isDown()
+                    && traffic.commands() >= MIN_COMMANDS / 2
+                    && traffic.errorRate() >= ERROR_RATE_THRESHOLD * traffic.rate();
+        }
+
+        boolean isOutOfSync() {
+            return snapshot.replica() != null && !snapshot.replica().member().isInSync();
+        }
+
+        boolean isResyncing() {
+            return snapshot.replica() != null && snapshot.replica().member().isJoining();
+        }
+    }
+
+    /** Returns the problem, if any, that prevents a node from serving its keys. */
+    Optional<HealthProblem> faultOf(NodeRow row) {
+        return health.problems().stream()
+                .filter(problem -> problem.node().equals(row.node()) && problem.isNodeFault())
+                .findFirst();
+    }
+
+    /** Returns the node state shown in the web UI and {@code /status}. */
+    String stateOf(NodeRow row) {
+        return faultOf(row)
+                .map(fault -> switch (fault.cause()) {
+                    case NODE_REFUSES, CLUSTER_DOWN -> "refusing";
+                    case NODE_FLUSHED -> "flushed";
+                    default -> row.isReturning() ? "returning" : "down";
+                })
+                .orElse(row.snapshot().stateName());
+    }
+
+    long commands() {
+        return rows.stream().mapToLong(row -> row.traffic().commands()).sum();
+    }
+
+    double rate() {
+        return rows.stream().mapToDouble(row -> row.traffic().rate()).sum();
+    }
+
+    /**
+     * Returns the node's fraction of all commands divided by its share of keys, or null if there is too little data.
+     */
+    static @Nullable Double loadRatio(NodeRow row, long totalCommands) {
+        return totalCommands < MIN_COMMANDS || row.share() == 0
+                ? null
+                : row.traffic().commands() / row.share() / totalCommands;
+    }
+
+    /**
+     * Returns a sort key; nodes with higher values are listed first. It is coarse so that the order is stable between
+     * refreshes.
+     */
+    static int severity(NodeRow row, long totalCommands) {
+        Double ratio = loadRatio(row, totalCommands);
+        if (row.isDown()
+                || row.isOutOfSync()
+                || row.hasHighErrorRate()
+                || row.snapshot().status().state() == NodeState.SUSPECT) {
+            return row.isDown() ? 2000 : 1000;
+        }
+        // The ratio of a node with few commands is mostly noise.
+        boolean busy =
+                ratio != null && ratio >= BUSY_LOAD_RATIO && row.traffic().commands() >= MIN_COMMANDS / 2;
+        return ratio != null && busy ? (int) Math.min(999, ratio) : 0;
+    }
+
+    /** Returns the progress reported by the running mover, if any. */
+    Optional<MoveReport> moveReport() {
+        return peers.move();
+    }
+
+    boolean isMoving() {
+        return table.isMoving() || moveReport().isPresent();
+    }
+
+    /** Returns whether a node's client list was read and contained no mover. */
+    boolean lacksMover() {
+        return peers.listed() && moveReport().isEmpty();
+    }
+
+    /** Estimates the number of keys that the node's resync will copy, or returns 0 if unknown. */
+    long expectedKeys(NodeRow resyncing) {
+        ReplicaSnapshot replica = resyncing.snapshot().replica();
+        List<NodeRow> inSyncRows =
+                rows.stream().filter(row -> !row.isOutOfSync()).toList();
+        if (replica != null && replica.member().missing().word().equals("hinted")) {
+            return inSyncRows.stream()
+                    .mapToLong(row -> row.snapshot().replica() == null
+                            ? 0
+                            : row.snapshot().replica().hints())
+                    .sum();
+        }
+        double share = inSyncRows.stream()
+                .filter(row -> row.size() != null)
+                .mapToDouble(NodeRow::share)
+                .sum();
+        long storedKeys = inSyncRows.stream()
+                .mapToLong(row -> row.size() == null ? 0 : row.size().keys())
+                .sum();
+        return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.share());
+    }
+}

@@ -1,0 +1,37 @@
+package dev.clockwise.server.admin;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@code /health} liveness endpoint. Checks that every event loop is responsive; does not check the Redis nodes.
+ */
+final class HealthEndpoint implements AdminEndpoint {
+
+    private final AdminContext context;
+
+    HealthEndpoint(AdminContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) throws InterruptedException {
+        Map<Integer, Boolean> loops = EventLoopSample.responsivenessByLoop(EventLoopSample.collect(
+                context.clusters().stream().map(ServedCluster::fleet).toList()));
+        List<String> stuck = loops.entrySet().stream()
+                .filter(loop -> !loop.getValue())
+                .map(loop -> "event loop " + loop.getKey())
+                .toList();
+        if (stuck.isEmpty()) {
+            return AdminResponse.json(
+                    200, document -> document.text("status", "ok").number("loops", loops.size()));
+        }
+        String reason = String.join(", ", stuck) + " of " + loops.size() + " did not respond within "
+                + EventLoopSample.TIMEOUT.toSeconds() + " s";
+        return AdminResponse.json(
+                503,
+                document -> document.text("status", "stuck")
+                        .number("loops", loops.size())
+                        .text("reason", reason));
+    }
+}

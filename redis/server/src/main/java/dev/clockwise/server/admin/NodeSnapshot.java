@@ -1,0 +1,122 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.NodeStatus;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.ConnectionStatus;
+import dev.clockwise.topology.json.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a node, aggregated over all event loops.
+ *
+ * @param status the router-wide health status
+ * @param isUp whether commands can currently be sent to the node
+ * @param connections the node's shared connections
+ * @param replica the replication state; null unless the node is active in a replicated topology
+ */
+record NodeSnapshot(
+        NodeStatus status,
+        boolean isUp,
+        List<ConnectionStatus> connections,
+        @Nullable ReplicaSnapshot replica) {
+
+    /** Queries the event loops and returns a snapshot of each node, sorted by id. */
+    static List<NodeSnapshot> of(ServedCluster cluster, RoutingTable table) throws InterruptedException {
+        return of(cluster, table, EventLoopSample.collect(cluster.fleet()));
+    }
+
+    /** Builds a snapshot of each node from event loop samples, sorted by id. */
+    static List<NodeSnapshot> of(ServedCluster cluster, RoutingTable table, List<EventLoopSample> samples) {
+        Map<String, List<ConnectionStatus>> byNode = new HashMap<>();
+        for (EventLoopSample sample : samples) {
+            List<ConnectionStatus> loopConnections = sample.connections();
+            if (loopConnections != null) {
+                for (ConnectionStatus connection : loopConnections) {
+                    byNode.computeIfAbsent(connection.node(), id -> new ArrayList<>())
+                            .add(connection);
+                }
+            }
+        }
+        return cluster.fleet().statuses().stream()
+                .map(status -> new NodeSnapshot(
+                        status,
+                        byNode.getOrDefault(status.node().id(), List.of()).stream()
+                                        .anyMatch(ConnectionStatus::isReady)
+                                && isRoutable(cluster, table, status),
+                        byNode.getOrDefault(status.node().id(), List.of()),
+                        ReplicaSnapshot.of(
+                                status.node(), table, cluster.router().replication())))
+                .toList();
+    }
+
+    /**
+     * Builds snapshots from health check results alone, without querying the event loops. The connection lists are
+     * empty.
+     */
+    static List<NodeSnapshot> fromHealthChecks(ServedCluster cluster, RoutingTable table) {
+        return cluster.fleet().statuses().stream()
+                .map(status -> new NodeSnapshot(
+                        status,
+                        status.state() != NodeState.DOWN
+                                && status.state() != NodeState.RETURNING
+                                && isRoutable(cluster, table, status),
+                        List.of(),
+                        ReplicaSnapshot.of(
+                                status.node(), table, cluster.router().replication())))
+                .toList();
+    }
+
+    /**
+     * Returns false for a replicated node that new connections fail to reach. Such a node gets no commands even if old
+     * connections are still open, as they are after a flush.
+     */
+    private static boolean isRoutable(ServedCluster cluster, RoutingTable table, NodeStatus status) {
+        return table.membership() == null || cluster.fleet().controlLoop().connectFailure(status.node()) == null;
+    }
+
+    Node node() {
+        return status.node();
+    }
+
+    /**
+     * Returns {@code up}, {@code suspect}, {@code down}, {@code returning} or {@code drained}, or {@code connecting} if
+     * the node is considered healthy but has no connection yet.
+     */
+    String stateName() {
+        return status.state() == NodeState.UP && !isUp()
+                ? "connecting"
+                : status.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    int waiting() {
+        return connections.stream().mapToInt(ConnectionStatus::waiting).sum();
+    }
+
+    int unanswered() {
+        return connections.stream().mapToInt(ConnectionStatus::unanswered).sum();
+    }
+
+    /** Returns why the node is not up, or an empty string if it is. */
+    String cause() {
+        return status.state() == NodeState.UP && isUp() ? "" : status.why();
+    }
+
+    /** Writes the snapshot into the current JSON object. */
+    void write(Json document) {
+        document.text("state", stateName()).text("cause", cause().isEmpty() ? null : cause());
+        Map<String, Integer> counts = new TreeMap<>();
+        connections.forEach(connection -> counts.merge(connection.state(), 1, Integer::sum));
+        document.object("connections", () -> counts.forEach((state, count) -> document.number(state, count)))
+                .number("waiting", waiting())
+                .number("unanswered", unanswered());
+        document.objectOrNull("replication", replica, replicaState -> replicaState.write(document));
+    }
+}

@@ -1,0 +1,131 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.health.Health;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The {@code /ready} endpoint, which reports whether this router should receive clients, along with the health of each
+ * fleet. The router stays ready as long as it can read some keys, because other routers usually see the same outage. It
+ * is not ready if it is draining or has missed a topology update.
+ */
+final class ReadyEndpoint implements AdminEndpoint {
+
+    private final AdminContext context;
+
+    ReadyEndpoint(AdminContext context) {
+        this.context = context;
+    }
+
+    /**
+     * The readiness of one fleet.
+     *
+     * @param states its active nodes
+     */
+    private record Readiness(ServedCluster cluster, RoutingTable table, Health health, List<NodeSnapshot> states) {
+
+        List<NodeSnapshot> unreachable() {
+            return states.stream().filter(state -> !state.isUp()).toList();
+        }
+
+        /** Returns whether the problem is specific to this router, so that other routers can still serve the fleet. */
+        boolean hasLocalFault() {
+            return cluster.listener().isDraining() || isBehind();
+        }
+
+        private boolean isBehind() {
+            Membership membership = table.membership();
+            return membership != null && membership.isBehind();
+        }
+
+        /** Returns why this router cannot serve the fleet at all, or an empty string if it can serve some keys. */
+        String reason() {
+            if (cluster.listener().isDraining()) {
+                return "the router is draining: it is finishing pending replies and accepts no new clients";
+            }
+            if (states.isEmpty()) {
+                return "no node has a weight above 0, so no key has an owner";
+            }
+            if (unreachable().size() == states.size()) {
+                NodeSnapshot first = states.get(0);
+                return "none of " + states.size() + " active nodes can be reached: "
+                        + first.node().quotedId() + " is " + first.stateName()
+                        + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
+            }
+            if (isBehind()) {
+                return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
+            }
+            return health.readable() > 0
+                    ? ""
+                    : "no key can be read: " + health.problems().get(0).detail();
+        }
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) throws InterruptedException {
+        query.allowOnly("cluster");
+        List<Readiness> results = collectReadiness(context.selectOrAll(query));
+        List<String> reasons = new ArrayList<>();
+        for (Readiness readiness : results) {
+            String reason = readiness.reason();
+            if (!reason.isEmpty()) {
+                reasons.add(
+                        (context.hasSeveral() ? "cluster " + readiness.cluster().name() + ": " : "") + reason);
+            }
+        }
+        boolean ready = reasons.size() < results.size() && results.stream().noneMatch(Readiness::hasLocalFault);
+        long nodes = results.stream()
+                .mapToLong(readiness -> readiness.states().size())
+                .sum();
+        long unreachable = results.stream()
+                .mapToLong(readiness -> readiness.unreachable().size())
+                .sum();
+        return AdminResponse.json(
+                ready ? 200 : 503,
+                document -> document.text("status", ready ? "ready" : "not ready")
+                        .text("reason", ready ? null : String.join("; ", reasons))
+                        .number("nodes", nodes)
+                        .number("up", nodes - unreachable)
+                        .objects(
+                                "health",
+                                results,
+                                readiness -> readiness
+                                        .health()
+                                        .write(document.text(
+                                                "cluster", readiness.cluster().name())))
+                        .objects("missing", unreachable(results), row -> {
+                            document.text("cluster", row.cluster().name())
+                                    .text("node", row.state().node().id());
+                            row.state().write(document);
+                        }));
+    }
+
+    private static List<Readiness> collectReadiness(List<ServedCluster> clusters) throws InterruptedException {
+        List<Fleet> fleets = clusters.stream().map(ServedCluster::fleet).toList();
+        List<List<EventLoopSample>> samples = EventLoopSample.collect(fleets);
+        List<Readiness> results = new ArrayList<>();
+        for (int i = 0; i < fleets.size(); i++) {
+            RoutingTable table = fleets.get(i).table();
+            results.add(new Readiness(
+                    clusters.get(i),
+                    table,
+                    clusters.get(i).monitor().health(),
+                    NodeSnapshot.of(clusters.get(i), table, samples.get(i)).stream()
+                            .filter(state -> state.node().isActive())
+                            .toList()));
+        }
+        return results;
+    }
+
+    private record UnreachableNode(ServedCluster cluster, NodeSnapshot state) {}
+
+    private static List<UnreachableNode> unreachable(List<Readiness> results) {
+        return results.stream()
+                .flatMap(readiness ->
+                        readiness.unreachable().stream().map(state -> new UnreachableNode(readiness.cluster(), state)))
+                .toList();
+    }
+}

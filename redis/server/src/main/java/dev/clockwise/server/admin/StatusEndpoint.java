@@ -1,0 +1,70 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.json.RedactedAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The {@code /status} endpoint, used by {@code clockwise status}. Returns the health, nodes, routers and current move
+ * of each fleet.
+ */
+final class StatusEndpoint implements AdminEndpoint {
+
+    /** A node that does not respond in time is reported without its size. */
+    private static final long NODE_TIMEOUT_MILLIS = 1500;
+
+    private final AdminContext context;
+    private final Map<String, FleetCollector> collectors;
+
+    StatusEndpoint(AdminContext context, Map<String, FleetCollector> collectors) {
+        this.context = context;
+        this.collectors = collectors;
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) {
+        query.allowOnly("cluster");
+        List<FleetCollector> selected = context.selectOrAll(query).stream()
+                .map(cluster -> Objects.requireNonNull(collectors.get(cluster.name())))
+                .toList();
+        CompletableFuture.allOf(selected.stream().map(FleetCollector::refresh).toArray(CompletableFuture<?>[]::new))
+                .orTimeout(NODE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failedOrLate -> null)
+                .join();
+        return AdminResponse.json(
+                200, json -> json.objects("clusters", selected, collector -> write(json, collector.snapshot())));
+    }
+
+    private static void write(Json json, FleetSnapshot fleet) {
+        json.text("cluster", fleet.cluster().name())
+                .text(
+                        "backend",
+                        fleet.table().isCluster()
+                                ? "cluster"
+                                : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone")
+                .number("version", fleet.table().version())
+                .object("health", () -> fleet.health().write(json))
+                .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))
+                .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
+        FleetEndpoint.writeRouters(json, fleet);
+        FleetEndpoint.writeMoveAndResyncs(json, fleet);
+    }
+
+    private static void writeNode(Json json, FleetSnapshot fleet, FleetSnapshot.NodeRow row) {
+        ReplicaSnapshot replica = row.snapshot().replica();
+        FleetProbe.Size size = row.size();
+        json.text("id", row.node().id())
+                .text("address", RedactedAddress.of(row.node()))
+                .text("state", fleet.stateOf(row))
+                .text("sync", replica == null ? null : replica.member().state().word())
+                .text("zone", row.node().zone())
+                .number("share", row.share())
+                .count("keys", size == null ? null : size.keys())
+                .count("usedBytes", size == null ? null : size.bytes())
+                .count("maxBytes", size == null || size.limit() == 0 ? null : size.limit());
+    }
+}

@@ -1,0 +1,116 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Balance;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.Listing;
+import dev.clockwise.planner.Planner;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.text.Formatting;
+import java.util.Objects;
+
+/**
+ * The {@code /page/whatif} endpoint. Previews the key movement of one node change and returns the command that would
+ * perform it. Read-only.
+ */
+final class WhatIfEndpoint implements AdminEndpoint {
+
+    private static final long MAX_PLACEMENT_BYTES = 16 << 20;
+    private static final int MAX_NODES = 2000;
+
+    private final AdminContext context;
+    private final boolean embedded;
+
+    /**
+     * Creates the endpoint. If the nodes are {@code embedded}, the suggested command omits the address of a new node.
+     */
+    WhatIfEndpoint(AdminContext context, boolean embedded) {
+        this.context = context;
+        this.embedded = embedded;
+    }
+
+    @Override
+    public AdminResponse handle(QueryParameters query) {
+        query.allowOnly("cluster", "change", "node", "weight");
+        ServedCluster cluster = context.selectOrAll(query).get(0);
+        String change = Objects.requireNonNullElse(query.text("change"), "");
+        if (!change.matches("add|remove|weight")) {
+            throw new BadQueryException("change must be add, remove or weight (was " + Formatting.quoted(change) + ")");
+        }
+        String node = Objects.requireNonNullElse(query.text("node"), "");
+        try {
+            return plan(
+                    cluster,
+                    change,
+                    change.equals("add") ? node.strip() : node,
+                    Objects.requireNonNullElse(query.text("weight"), "1"));
+        } catch (IllegalArgumentException e) {
+            // Invalid form input is a normal result for the UI, not an HTTP error.
+            return AdminResponse.json(200, json -> json.text("problem", e.getMessage()));
+        }
+    }
+
+    private AdminResponse plan(ServedCluster cluster, String change, String id, String weight) {
+        RoutingTable table = cluster.fleet().table();
+        Topology before = table.topology();
+        Topology target = applyChange(table, change, id, weight);
+        if (target.nodes().stream().noneMatch(Node::isActive)) {
+            throw new IllegalArgumentException("no node would own any keys: add another node first");
+        }
+        if (target.nodes().size() > MAX_NODES || target.rule().footprint(target).bytes() > MAX_PLACEMENT_BYTES) {
+            throw new IllegalArgumentException(
+                    "this page is limited to " + MAX_NODES + " nodes and a placement size of "
+                            + Formatting.bytes(MAX_PLACEMENT_BYTES) + ": use clockwise plan");
+        }
+        Placement after = Placement.of(Planner.of(target.rule())
+                .map(planner -> planner.plan(before, target))
+                .orElse(target));
+        KeyFlows flows = KeyFlows.between(table.placement(), after);
+        double share = Balance.of(after).nodes().stream()
+                .filter(nodeShare -> nodeShare.node().id().equals(id))
+                .mapToDouble(nodeShare -> nodeShare.share().toDouble())
+                .sum();
+        String option =
+                change.equals("remove") || (change.equals("add") && weight.equals("1")) ? id : id + "=" + weight;
+        String address = change.equals("add") && !embedded && !table.isCluster()
+                ? " --address " + Formatting.shellQuote(id + "=redis://HOST:PORT")
+                : "";
+        return AdminResponse.json(
+                200,
+                json -> flows.write(json.nullField("problem")
+                        .number("version", table.version())
+                        .text("node", id)
+                        .number("share", share)
+                        .text(
+                                "command",
+                                Headline.command(cluster, "move") + " --" + change + (id.startsWith("-") ? "=" : " ")
+                                        + Formatting.shellQuote(option) + address)));
+    }
+
+    private static Topology applyChange(RoutingTable table, String change, String id, String weight) {
+        Topology topology = table.topology();
+        if (change.equals("add")) {
+            if (topology.node(id)
+                    .filter(existing -> existing.isActive() || !table.isCluster())
+                    .isPresent()) {
+                throw new IllegalArgumentException(
+                        "node " + Formatting.quoted(id) + " is already in the fleet: choose another id");
+            }
+            if (!id.matches(table.isCluster() ? "[^,=\\s]+:[0-9]+" : "[^,=;|'\"\\[\\]\\s\\p{Z}]+")) {
+                throw new IllegalArgumentException(
+                        table.isCluster()
+                                ? "enter the new node as HOST:PORT"
+                                : "enter a node id without whitespace, quotes, brackets or any of , = ; |");
+            }
+            Node joiner = Node.of(id).withWeight(weight);
+            return topology.node(id).isPresent()
+                    ? topology.with(joiner)
+                    : topology.plus(Listing.joining(joiner, topology));
+        }
+        Node existing = topology.node(id)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("node " + Formatting.quoted(id) + " is not in the fleet"));
+        return change.equals("remove") ? topology.minus(id) : topology.with(existing.withWeight(weight));
+    }
+}

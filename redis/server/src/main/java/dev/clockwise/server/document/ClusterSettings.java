@@ -1,0 +1,67 @@
+package dev.clockwise.server.document;
+
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.server.front.ClientLimits;
+import dev.clockwise.server.front.Subnet;
+import dev.clockwise.server.front.User;
+import dev.clockwise.server.hot.HotKeyOptions;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry under {@code clusters} in a server document: a fleet of Redis nodes and the listener that serves it.
+ *
+ * @param name the name used in logs and metrics
+ * @param listen the address for clients; port 0 picks a free port
+ * @param topology the topology file or store URL, which may contain a password
+ * @param policy how to handle commands for a node that is down
+ * @param rerouteTtl the maximum TTL of keys written to a fallback node
+ * @param replication the consistency options for a replicated topology
+ * @param hotKeys the options for hot key detection and caching
+ * @param checks the health check options
+ * @param timeouts the timeouts for node connections
+ * @param multiKeyRule which keys may be combined in a command that cannot be split across nodes
+ * @param splitTransactions whether a transaction without WATCH is split by node
+ * @param exactSubscribers whether each subscriber has its own connections to the nodes
+ * @param limits the limits for clients
+ * @param users the users who may authenticate; empty to disable authentication
+ * @param slowlogUsers the names of the users who may run SLOWLOG
+ * @param allow the networks from which clients may connect; empty to allow all
+ * @param tls the certificate and key for client connections; null to disable TLS
+ * @param insecure whether to allow a non-loopback address without TLS or users
+ * @param nodesCa the CA certificates (PEM) for verifying nodes; null for the JDK's trust store
+ * @param nodesCertificate the client certificate to present to nodes, or null
+ */
+public record ClusterSettings(
+        String name,
+        InetSocketAddress listen,
+        String topology,
+        FailurePolicy policy,
+        Duration rerouteTtl,
+        ReplicationOptions replication,
+        HotKeyOptions hotKeys,
+        Checks checks,
+        Timeouts timeouts,
+        MultiKeyRule multiKeyRule,
+        boolean splitTransactions,
+        boolean exactSubscribers,
+        ClientLimits limits,
+        List<User> users,
+        List<String> slowlogUsers,
+        List<Subnet> allow,
+        @Nullable PemFiles tls,
+        boolean insecure,
+        @Nullable Path nodesCa,
+        @Nullable PemFiles nodesCertificate) {
+
+    /** Returns whether the listener accepts remote clients without authentication or without encryption. */
+    public boolean isExposed() {
+        return !listen.getAddress().isLoopbackAddress() && (users.isEmpty() || tls == null);
+    }
+}

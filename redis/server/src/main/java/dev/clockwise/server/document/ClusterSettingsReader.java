@@ -1,0 +1,273 @@
+package dev.clockwise.server.document;
+
+import dev.clockwise.Topology;
+import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.server.front.ClientLimits;
+import dev.clockwise.server.front.PasswordHash;
+import dev.clockwise.server.front.Subnet;
+import dev.clockwise.server.front.User;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Parses and validates one entry under {@code clusters} in a server document. */
+final class ClusterSettingsReader {
+
+    static final List<String> FIELDS = List.of(
+            "name",
+            "kind",
+            "listen",
+            "topology",
+            "policy",
+            "reroute",
+            "replication",
+            "hotKeys",
+            "nearCache",
+            "checks",
+            "timeouts",
+            "together",
+            "transactions",
+            "subscribers",
+            "limits",
+            "users",
+            "slowlogUsers",
+            "allow",
+            "tls",
+            "insecure",
+            "nodes");
+    static final List<String> LIMITS_FIELDS =
+            List.of("clients", "request", "output", "unread", "rate", "idle", "handshake", "frame");
+    static final List<String> REPLICATION_FIELDS =
+            List.of("acknowledge", "minInSync", "reads", "largestKey", "lostKeys");
+
+    private static final String DEFAULT_LISTEN_ADDRESS = "127.0.0.1:7379";
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
+    private static final Duration MAX_DURATION = Duration.ofHours(1);
+    private static final Duration MAX_IDLE_TIMEOUT = Duration.ofHours(24);
+
+    private ClusterSettingsReader() {}
+
+    static ClusterSettings read(Section cluster) {
+        requireRedis(cluster);
+        FailurePolicy policy = policy(cluster);
+        Section nodesTls = nodesTls(cluster);
+        List<User> users = users(cluster);
+        ClusterSettings settings = new ClusterSettings(
+                name(cluster),
+                cluster.address("listen", DEFAULT_LISTEN_ADDRESS),
+                Stores.isFile(cluster.text("topology"))
+                        ? cluster.file("topology").toString()
+                        : cluster.text("topology"),
+                policy,
+                cluster.section("reroute", List.of("ttl"))
+                        .duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), MAX_DURATION),
+                replication(cluster, policy),
+                hotKeys(cluster),
+                checks(cluster.section("checks", List.of("period", "good", "bad"))),
+                timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
+                cluster.choice("together", MultiKeyRule.SAME_TAG),
+                isSetToAlternative(cluster, "transactions", "one-node", "split"),
+                isSetToAlternative(cluster, "subscribers", "shared", "exact"),
+                limits(cluster.section("limits", LIMITS_FIELDS)),
+                users,
+                slowlogUsers(cluster, users),
+                cluster.list("allow", ClusterSettingsReader::subnet),
+                cluster.pem("tls"),
+                cluster.flag("insecure"),
+                nodesTls.has("ca") ? nodesTls.file("ca") : null,
+                nodesTls.has("certificate") || nodesTls.has("key")
+                        ? new PemFiles(nodesTls.file("certificate"), nodesTls.file("key"))
+                        : null);
+        requireSecure(cluster, settings);
+        return settings;
+    }
+
+    private static String name(Section cluster) {
+        String name = cluster.text("name");
+        if (!name.matches("[A-Za-z0-9_.-]{1,64}")) {
+            throw cluster.error(
+                    "name",
+                    "name of a cluster must be 1 to 64 characters long and contain only letters, digits,"
+                            + " '-', '_' and '.' (was " + name + ")");
+        }
+        return name;
+    }
+
+    private static void requireRedis(Section cluster) {
+        if (cluster.hasValue("kind", "memcached")) {
+            throw cluster.error("kind", "kind memcached is not supported: use redis, or remove the entry");
+        }
+        Value kind = cluster.fields().find("kind");
+        if (kind != null) {
+            String unused = kind.word("kind of a cluster", List.of("redis"));
+        }
+    }
+
+    private static FailurePolicy policy(Section cluster) {
+        if (cluster.hasValue("policy", "miss")) {
+            throw cluster.error("policy", "policy miss is not supported for Redis: use fail-fast or reroute");
+        }
+        FailurePolicy policy = cluster.choice("policy", FailurePolicy.FAIL_FAST);
+        if (cluster.has("reroute") && policy != FailurePolicy.REROUTE) {
+            throw cluster.error(
+                    "reroute",
+                    "the reroute section requires policy: reroute (was " + policy.word()
+                            + "): remove the section, or change the policy");
+        }
+        return policy;
+    }
+
+    private static ReplicationOptions replication(Section cluster, FailurePolicy policy) {
+        if (cluster.has("replication") && policy == FailurePolicy.REROUTE) {
+            throw cluster.error(
+                    "replication",
+                    "replication cannot be combined with policy reroute, because replicas already take"
+                            + " over from a failed node: remove one of them");
+        }
+        Section section = cluster.section("replication", REPLICATION_FIELDS);
+        ReplicationOptions defaults = ReplicationOptions.DEFAULT;
+        return new ReplicationOptions(
+                section.choice("acknowledge", defaults.acknowledge()),
+                section.count("minInSync", defaults.minInSync(), Topology.MAX_REPLICAS),
+                section.choice("reads", defaults.reads()),
+                (int) section.size("largestKey", defaults.largestKey(), 1 << 10, 512L << 20),
+                section.choice("lostKeys", defaults.lostKeys()));
+    }
+
+    private static HotKeyOptions hotKeys(Section cluster) {
+        Section section = cluster.section("hotKeys", List.of("detect", "names"));
+        boolean detect = !section.has("detect") || section.flag("detect");
+        boolean cached = cluster.has("nearCache") && !cluster.hasValue("nearCache", "off");
+        if (cached && !detect) {
+            throw cluster.error(
+                    "nearCache",
+                    "nearCache requires hot key detection (was detect: false): remove one of the two settings");
+        }
+        return new HotKeyOptions(
+                detect, section.choice("names", HotKeyOptions.DEFAULT.names()), cached ? nearCache(cluster) : null);
+    }
+
+    private static NearCacheOptions nearCache(Section cluster) {
+        if (!(cluster.fields().find("nearCache") instanceof Mapping)) {
+            throw cluster.error(
+                    "nearCache", "nearCache of a cluster must be a mapping: write {} to enable it, or omit it");
+        }
+        Section section = cluster.section("nearCache", List.of("lease", "memory"));
+        NearCacheOptions defaults = NearCacheOptions.DEFAULT;
+        return new NearCacheOptions(
+                section.duration("lease", defaults.lease(), NearCacheOptions.MIN_LEASE, Duration.ofSeconds(10)),
+                section.size("memory", defaults.bytes(), 64 << 10, 1L << 30));
+    }
+
+    private static Checks checks(Section checks) {
+        return new Checks(
+                checks.durationOrNull("off", "period", Duration.ofSeconds(1), Checks.SHORTEST, MAX_DURATION),
+                checks.count("bad", 3, 100),
+                checks.count("good", 3, 100));
+    }
+
+    private static Timeouts timeouts(Section timeouts) {
+        return new Timeouts(
+                timeouts.duration("connect", Duration.ofSeconds(1), MIN_TIMEOUT, MAX_DURATION),
+                timeouts.duration("reply", Duration.ofSeconds(5), MIN_TIMEOUT, MAX_DURATION));
+    }
+
+    /** Returns whether a field with two allowed values is set to the non-default one. */
+    private static boolean isSetToAlternative(Section cluster, String name, String defaultValue, String alternative) {
+        Value value = cluster.fields().find(name);
+        return value != null
+                && value.word(cluster.label(name), List.of(defaultValue, alternative))
+                        .equals(alternative);
+    }
+
+    private static ClientLimits limits(Section limits) {
+        ClientLimits defaults = ClientLimits.DEFAULT;
+        return new ClientLimits(
+                limits.count("clients", defaults.maxClients(), 1_000_000),
+                requestLimit(limits, defaults.requestBytes()),
+                limits.size("output", defaults.outputBytes(), 64 << 10, 1L << 40),
+                limits.duration("unread", defaults.unreadTimeout(), MIN_TIMEOUT, MAX_DURATION),
+                limits.countOrNone("rate", 100_000_000),
+                limits.durationOrNull("none", "idle", defaults.idleTimeout(), MIN_TIMEOUT, MAX_IDLE_TIMEOUT),
+                limits.duration("handshake", defaults.handshakeTimeout(), MIN_TIMEOUT, MAX_DURATION),
+                limits.duration("frame", defaults.requestTimeout(), MIN_TIMEOUT, MAX_DURATION));
+    }
+
+    private static int requestLimit(Section limits, int defaultBytes) {
+        int bytes = (int) limits.size("request", defaultBytes, 1 << 10, 512L << 20);
+        if (bytes > ClientLimits.MAX_REQUEST_BYTES) {
+            throw limits.error(
+                    "request",
+                    "limits.request must be at most one eighth of the JVM's memory, which is "
+                            + Quantities.formatSize(ClientLimits.MAX_REQUEST_BYTES) + " (was "
+                            + Quantities.formatSize(bytes) + "): lower it, or raise -Xmx");
+        }
+        return bytes;
+    }
+
+    private static List<User> users(Section cluster) {
+        Map<String, Integer> lineByUserName = new HashMap<>();
+        return cluster.list("users", value -> user(cluster, Section.mapping(value, "a user"), lineByUserName));
+    }
+
+    private static List<String> slowlogUsers(Section cluster, List<User> users) {
+        List<String> names = users.isEmpty()
+                ? List.of(Authenticator.DEFAULT_USER)
+                : users.stream().map(User::name).toList();
+        return cluster.list("slowlogUsers", value -> value.word("an entry of slowlogUsers", names));
+    }
+
+    private static User user(Section cluster, Mapping fields, Map<String, Integer> lineByUserName) {
+        Section user = Section.of(fields, "a user", cluster.directory(), List.of("name", "password"));
+        String name = user.text("name");
+        if (name.isEmpty() || name.length() > 128 || name.chars().anyMatch(c -> c <= ' ' || c == 127)) {
+            throw user.error("name", "name of a user must have 1 to 128 characters and no whitespace");
+        }
+        Integer line = lineByUserName.putIfAbsent(name, fields.placeOf("name").line());
+        if (line != null) {
+            throw user.error(
+                    "name",
+                    "duplicate user name " + name + " (first defined on line " + line + "): rename or remove one");
+        }
+        String hash = fields.require("a user", "password").secret("password of user " + name);
+        return new User(name, fields.placeOf("password").check(() -> PasswordHash.parse(hash), ""));
+    }
+
+    private static Subnet subnet(Value value) {
+        String text = value.text("an entry of allow");
+        return value.place().check(() -> Subnet.parse(text), "");
+    }
+
+    private static Section nodesTls(Section cluster) {
+        Section nodes = cluster.section("nodes", List.of("tls"));
+        Section tls = nodes.section("tls", List.of("ca", "certificate", "key"));
+        if (nodes.has("tls") && !tls.has("certificate") && !tls.has("key")) {
+            Path unused = tls.file("ca");
+        }
+        return tls;
+    }
+
+    private static void requireSecure(Section section, ClusterSettings cluster) {
+        InetSocketAddress listen = cluster.listen();
+        if (cluster.isExposed() && !cluster.insecure()) {
+            String missing = cluster.tls() != null ? "users" : cluster.users().isEmpty() ? "tls and users" : "tls";
+            throw section.error(
+                    "listen",
+                    "a non-loopback listen address requires tls and users (was "
+                            + ServerDocumentReader.formatAddress(listen) + " without " + missing + "): add " + missing
+                            + ", or set insecure: true on a trusted network");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.clockwise.server.document;
+
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Parses and validates the top level of a {@link ServerDocument}. */
+final class ServerDocumentReader {
+
+    static final List<String> FIELDS = List.of("clockwise", "admin", "threads", "drain", "clusters");
+    static final List<String> ADMIN_FIELDS = List.of("address", "token", "tls");
+
+    private static final String DEFAULT_ADMIN_ADDRESS = "127.0.0.1:7070";
+    private static final int MAX_DEFAULT_THREADS = 8;
+    private static final int MAX_CLUSTERS = 100;
+
+    private ServerDocumentReader() {}
+
+    static ServerDocument read(Mapping fields, Path directory) {
+        Section server = Section.of(fields, ServerDocument.KIND, directory, FIELDS);
+        int defaultThreads = Math.min(MAX_DEFAULT_THREADS, Runtime.getRuntime().availableProcessors());
+        AdminSettings admin = admin(server);
+        return new ServerDocument(
+                admin,
+                server.count("threads", defaultThreads, 256),
+                server.duration("drain", Duration.ofSeconds(5), Duration.ZERO, Duration.ofHours(1)),
+                clusters(server, admin));
+    }
+
+    private static @Nullable AdminSettings admin(Section server) {
+        if (server.hasValue("admin", "off")) {
+            return null;
+        }
+        Section admin = server.section("admin", ADMIN_FIELDS);
+        InetSocketAddress address = admin.address("address", DEFAULT_ADMIN_ADDRESS);
+        Value token = admin.fields().find("token");
+        String secret = token == null ? null : token.secret("admin.token");
+        if (secret != null && secret.length() < 16) {
+            throw admin.error(
+                    "token",
+                    "admin.token must have at least 16 characters (value not shown): generate one with"
+                            + " openssl rand -base64 24");
+        }
+        if (secret != null && !secret.matches("[!-~]*")) {
+            throw admin.error(
+                    "token",
+                    "admin.token must be visible ASCII without whitespace (value not shown): generate"
+                            + " one with openssl rand -base64 24");
+        }
+        PemFiles tls = admin.pem("tls");
+        if (!address.getAddress().isLoopbackAddress() && (secret == null || tls == null)) {
+            throw admin.error(
+                    "address",
+                    "a non-loopback admin.address requires a token and tls (was " + formatAddress(address) + "): add "
+                            + (secret == null ? "token" : "tls") + ", or listen on 127.0.0.1");
+        }
+        return new AdminSettings(address, secret, tls);
+    }
+
+    private static List<ClusterSettings> clusters(Section server, @Nullable AdminSettings admin) {
+        server.fields().require(ServerDocument.KIND, "clusters");
+        List<Mapping> mappings = server.list("clusters", value -> value.mapping("a cluster"));
+        if (mappings.isEmpty() || mappings.size() > MAX_CLUSTERS) {
+            throw server.error(
+                    "clusters", "clusters must have 1 to " + MAX_CLUSTERS + " entries (was " + mappings.size() + ")");
+        }
+        List<ClusterSettings> clusters = new ArrayList<>();
+        for (Mapping mapping : mappings) {
+            Section section = Section.of(mapping, "a cluster", server.directory(), ClusterSettingsReader.FIELDS);
+            ClusterSettings cluster = ClusterSettingsReader.read(section);
+            if (admin != null && overlap(admin.address(), cluster.listen())) {
+                throw section.error(
+                        "listen",
+                        "the listen address " + formatAddress(cluster.listen()) + " of cluster " + cluster.name()
+                                + " conflicts with the admin address " + formatAddress(admin.address())
+                                + ": change one of the ports, or set admin: off");
+            }
+            for (int i = 0; i < clusters.size(); i++) {
+                requireNoConflict(clusters.get(i), mappings.get(i), cluster, section);
+            }
+            clusters.add(cluster);
+        }
+        return List.copyOf(clusters);
+    }
+
+    private static void requireNoConflict(
+            ClusterSettings first, Mapping firstFields, ClusterSettings second, Section secondSection) {
+        if (first.name().equals(second.name())) {
+            throw secondSection.error(
+                    "name",
+                    "duplicate cluster name " + first.name() + " (first defined on line "
+                            + firstFields.placeOf("name").line() + "): rename or remove one");
+        }
+        if (overlap(first.listen(), second.listen())) {
+            throw secondSection.error(
+                    "listen",
+                    "the listen address " + formatAddress(second.listen()) + " of cluster " + second.name()
+                            + " conflicts with " + formatAddress(first.listen()) + " of cluster " + first.name()
+                            + " on line " + firstFields.placeOf("listen").line() + ": change one of the ports");
+        }
+    }
+
+    private static boolean overlap(InetSocketAddress first, InetSocketAddress second) {
+        boolean samePort = first.getPort() == second.getPort() && first.getPort() != 0;
+        return samePort
+                && (first.getAddress().equals(second.getAddress())
+                        || first.getAddress().isAnyLocalAddress()
+                        || second.getAddress().isAnyLocalAddress());
+    }
+
+    /** Formats an address as host:port. */
+    static String formatAddress(InetSocketAddress address) {
+        return NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort());
+    }
+}

@@ -1,0 +1,247 @@
+package dev.clockwise.server.hot;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.Sampler;
+import dev.clockwise.router.redis.RedisRouter;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects hot keys from the commands sampled over the last ten seconds. A key becomes hot at 1,000 commands per second,
+ * or at 100 per second if that is at least 10 % of the router's load. It stops being hot after five seconds below half
+ * the threshold. Thread-safe.
+ */
+public final class HotKeyDetector implements KeySamples {
+
+    /** How long samples are retained. */
+    public static final Duration WINDOW = Duration.ofSeconds(10);
+
+    private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long REVIEW_INTERVAL_NANOS = NANOS_PER_SECOND / 4;
+    private static final long COOLDOWN_NANOS = 5 * NANOS_PER_SECOND;
+    private static final double HOT_RATE = 1000;
+    private static final double MIN_RATE = 100;
+    private static final double HOT_LOAD_FRACTION = 0.1;
+
+    /** Fewer samples could be noise. */
+    private static final int MIN_SAMPLES = 8;
+
+    private static final int MAX_HOT_KEYS = NearCache.MAX_KEYS;
+
+    /** When a key became hot, when it was last above half the threshold, and its rate at that time. */
+    private record HotState(long hotSinceNanos, long lastActiveNanos, double rate) {}
+
+    /** The command counts of one key since {@code startNanos}. */
+    private static final class Count {
+
+        long total;
+        long cacheable;
+        long writes;
+        String node = "";
+        long startNanos;
+    }
+
+    private final LongSupplier clock;
+
+    /** One bucket per second, oldest first. Seconds without samples have no bucket. */
+    private final Deque<SampleBucket> buckets = new ArrayDeque<>();
+
+    private final Map<SampledKey, HotState> hot = new HashMap<>();
+
+    /** Creates a detector that uses the given nanosecond clock. */
+    public HotKeyDetector(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Reevaluates the hot keys four times per second until the router closes, and passes the cacheable ones to its near
+     * cache.
+     */
+    public void startReviewing(RedisRouter router) {
+        reviewPeriodically(router.fleet().controlLoop(), router.nearCache(), new HashSet<>());
+    }
+
+    private void reviewPeriodically(FleetLoop loop, @Nullable NearCache cache, Set<SampledKey> cached) {
+        loop.schedule(REVIEW_INTERVAL_NANOS, () -> {
+            if (loop.isClosed()) {
+                return;
+            }
+            reviewPeriodically(loop, cache, cached);
+            Set<SampledKey> cacheable = review(cached);
+            if (cache != null && !cacheable.equals(cached)) {
+                cache.setKeys(cacheable.stream().map(SampledKey::leadingBytes).toList());
+            }
+            cached.retainAll(cacheable);
+            cached.addAll(cacheable);
+        });
+    }
+
+    @Override
+    public void add(byte[] key, Access access, Node node, int commands) {
+        SampleBucket.KeyAccess use = new SampleBucket.KeyAccess(new SampledKey(key), access, node.id());
+        synchronized (this) {
+            long now = clock.getAsLong();
+            SampleBucket last = buckets.peekLast();
+            if (last == null || now - last.startNanos >= NANOS_PER_SECOND) {
+                if (last != null) {
+                    last.seal();
+                }
+                expireBuckets(now);
+                last = new SampleBucket(now);
+                buckets.add(last);
+            }
+            last.add(use, commands);
+        }
+    }
+
+    private void expireBuckets(long now) {
+        buckets.removeIf(bucket -> now - bucket.startNanos > WINDOW.toNanos() + NANOS_PER_SECOND);
+    }
+
+    /**
+     * Updates the set of hot keys and returns those that should be in the near cache. {@code cached} holds the keys
+     * that already are.
+     */
+    synchronized Set<SampledKey> review(Set<SampledKey> cached) {
+        long now = clock.getAsLong();
+        expireBuckets(now);
+        if (buckets.isEmpty() && hot.isEmpty()) {
+            return Set.of();
+        }
+        // The short window detects new keys quickly; the full window detects keys with few samples.
+        for (long span : List.of(2 * NANOS_PER_SECOND, WINDOW.toNanos() + NANOS_PER_SECOND)) {
+            List<SampleBucket> recent = buckets.stream()
+                    .filter(bucket -> now - bucket.startNanos <= span)
+                    .toList();
+            double total = recent.stream()
+                    .flatMap(bucket -> bucket.commandsByNode().values().stream())
+                    .mapToLong(Long::longValue)
+                    .sum();
+            counts(recent).forEach((key, count) -> {
+                double rate = rate(count.total, recent.get(0).startNanos, now);
+                double heat =
+                        Math.max(rate / HOT_RATE, Math.min(rate / MIN_RATE, count.total / total / HOT_LOAD_FRACTION));
+                HotState before = hot.get(key);
+                boolean qualifies = heat >= 1 && count.total >= MIN_SAMPLES * Sampler.MEAN_INTERVAL;
+                if (before == null
+                        ? qualifies && isRecent(key, now) && ensureCapacity(rate)
+                        : heat >= 0.5 && span == 2 * NANOS_PER_SECOND) {
+                    hot.put(key, new HotState(before == null ? now : before.hotSinceNanos(), now, rate));
+                }
+            });
+        }
+        hot.values().removeIf(heat -> now - heat.lastActiveNanos() > COOLDOWN_NANOS);
+        return hot.isEmpty()
+                ? Set.of()
+                : busiest(Integer.MAX_VALUE).stream()
+                        .filter(load -> load.remedy() == KeyLoad.Remedy.NEAR_CACHE
+                                || (cached.contains(load.key())
+                                        && load.hotFor() != null
+                                        && load.writes() <= load.cacheable() / 4))
+                        .map(KeyLoad::key)
+                        .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /**
+     * Returns whether another hot key can be tracked. At the limit, evicts the least active key if the new one has at
+     * least twice its rate.
+     */
+    private boolean ensureCapacity(double rate) {
+        if (hot.size() == MAX_HOT_KEYS) {
+            hot.entrySet().stream()
+                    .min(Comparator.comparingDouble(entry -> entry.getValue().rate()))
+                    .filter(coolest -> 2 * coolest.getValue().rate() <= rate)
+                    .map(Map.Entry::getKey)
+                    .ifPresent(hot::remove);
+        }
+        return hot.size() < MAX_HOT_KEYS;
+    }
+
+    private boolean isRecent(SampledKey key, long now) {
+        return buckets.stream()
+                .filter(bucket -> now - bucket.startNanos <= 2 * NANOS_PER_SECOND)
+                .anyMatch(bucket -> bucket.frequent().keySet().stream()
+                        .anyMatch(use -> use.key().equals(key)));
+    }
+
+    private static Map<SampledKey, Count> counts(Collection<SampleBucket> selected) {
+        Map<SampledKey, Count> counts = new HashMap<>();
+        for (SampleBucket bucket : selected) {
+            bucket.frequent().forEach((use, commands) -> {
+                Count count = counts.computeIfAbsent(use.key(), key -> {
+                    Count first = new Count();
+                    first.startNanos = bucket.startNanos;
+                    return first;
+                });
+                count.total += commands;
+                count.cacheable += use.access() == Access.CACHEABLE ? commands : 0;
+                count.writes += use.access() == Access.WRITE ? commands : 0;
+                count.node = use.node();
+            });
+        }
+        return counts;
+    }
+
+    private static double rate(long commands, long startNanos, long now) {
+        return (double) commands * NANOS_PER_SECOND / Math.max(NANOS_PER_SECOND, now - startNanos);
+    }
+
+    /** Returns the busiest keys, busiest first. A hot key's rates are averaged from its first sample in the window. */
+    public synchronized List<KeyLoad> busiest(int limit) {
+        long now = clock.getAsLong();
+        expireBuckets(now);
+        List<KeyLoad> loads = new ArrayList<>();
+        counts(buckets).forEach((key, count) -> {
+            HotState heat = hot.get(key);
+            if (heat == null && count.total < 3 * Sampler.MEAN_INTERVAL) {
+                return;
+            }
+            long startNanos = heat == null ? buckets.getFirst().startNanos : count.startNanos;
+            long nodeCommands = buckets.stream()
+                    .filter(bucket -> bucket.startNanos - startNanos >= 0)
+                    .mapToLong(bucket -> bucket.commandsByNode().getOrDefault(count.node, 0L))
+                    .sum();
+            loads.add(new KeyLoad(
+                    key,
+                    count.node,
+                    rate(count.cacheable, startNanos, now),
+                    rate(count.total - count.writes, startNanos, now),
+                    rate(count.writes, startNanos, now),
+                    Math.min(1, (double) count.total / Math.max(1, nodeCommands)),
+                    heat == null ? null : Duration.ofNanos(now - heat.hotSinceNanos())));
+        });
+        loads.sort(Comparator.comparingDouble(KeyLoad::commands).reversed());
+        return List.copyOf(loads.subList(0, Math.min(limit, loads.size())));
+    }
+
+    /** Returns commands per second by node id, including commands served by the near cache. */
+    public synchronized Map<String, Double> nodeRates() {
+        long now = clock.getAsLong();
+        expireBuckets(now);
+        Map<String, Double> rates = new TreeMap<>();
+        for (SampleBucket bucket : buckets) {
+            bucket.commandsByNode()
+                    .forEach((node, commands) ->
+                            rates.merge(node, rate(commands, buckets.getFirst().startNanos, now), Double::sum));
+        }
+        return rates;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.clockwise.server.hot;
+
+import dev.clockwise.router.hot.KeySamples;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.datasketches.frequencies.ErrorType;
+import org.apache.datasketches.frequencies.ItemsSketch;
+import org.jspecify.annotations.Nullable;
+
+/** The key samples collected during one second. Not thread-safe. */
+final class SampleBucket {
+
+    /** The sketch tracks up to three quarters of this many items. */
+    private static final int SKETCH_SIZE = 1024;
+
+    /** An item is frequent if its count exceeds the total divided by this value, which bounds the number of results. */
+    private static final int FREQUENCY_DIVISOR = 1000;
+
+    /** A sketch item: a key, the type of access, and the node that served it. */
+    record KeyAccess(SampledKey key, KeySamples.Access access, String node) {}
+
+    final long startNanos;
+
+    private final Map<String, Long> commandsByNode = new HashMap<>();
+
+    private @Nullable ItemsSketch<KeyAccess> sketch;
+
+    /** The cached result of {@link #frequent()}. */
+    private Map<KeyAccess, Long> frequent = Map.of();
+
+    private boolean changed;
+
+    SampleBucket(long startNanos) {
+        this.startNanos = startNanos;
+    }
+
+    void add(KeyAccess access, int commands) {
+        sketch = sketch == null ? new ItemsSketch<>(SKETCH_SIZE) : sketch;
+        sketch.update(access, commands);
+        commandsByNode.merge(access.node(), (long) commands, Long::sum);
+        changed = true;
+    }
+
+    Map<String, Long> commandsByNode() {
+        return commandsByNode;
+    }
+
+    /** Returns a lower bound on the command count of each frequent item. */
+    Map<KeyAccess, Long> frequent() {
+        if (changed && sketch != null) {
+            changed = false;
+            frequent = Stream.of(sketch.getFrequentItems(
+                            sketch.getStreamLength() / FREQUENCY_DIVISOR, ErrorType.NO_FALSE_POSITIVES))
+                    .collect(Collectors.toMap(ItemsSketch.Row::getItem, ItemsSketch.Row::getLowerBound));
+        }
+        return frequent;
+    }
+
+    /** Keeps only the frequent items and releases the sketch. Called when the second has ended. */
+    void seal() {
+        frequent = frequent();
+        sketch = null;
+    }
+}

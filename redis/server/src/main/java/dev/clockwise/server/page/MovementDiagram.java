@@ -1,0 +1,167 @@
+package dev.clockwise.server.page;
+
+import dev.clockwise.Arc;
+import dev.clockwise.Balance;
+import dev.clockwise.Flow;
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Position;
+import dev.clockwise.Space;
+import dev.clockwise.topology.json.Json;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a key movement to the JSON that the web UI draws: nodes with their shares, and arcs with their owners before
+ * and after. Angles are in turns, from 0 to 1.
+ *
+ * <p>The <em>ring</em> layout draws each arc at its hash position. If the placement has no arcs or too many, the
+ * <em>wheel</em> layout is used instead: a pie chart with the moving shares first. Immutable.
+ */
+public final class MovementDiagram {
+
+    /** The node index for keys without an owner. */
+    private static final int NO_OWNER = -1;
+
+    /** The node index for a merged segment whose keys go to several nodes. */
+    private static final int SEVERAL_OWNERS = -2;
+
+    /** An arc's angles and the indexes of its owners. */
+    private record DrawnArc(double from, double to, int before, int after) {}
+
+    /** A wheel segment that has not been positioned yet. */
+    private record Segment(double share, int before, int after) {}
+
+    private final Movement movement;
+    private final int maxArcs;
+    private final Map<String, Balance.NodeShare> before;
+    private final Map<String, Balance.NodeShare> after;
+    private final List<String> ids;
+    private final Map<String, Integer> indexById = new HashMap<>();
+
+    /**
+     * Creates the diagram of a movement.
+     *
+     * @param maxArcs the number of arcs above which the wheel layout is used; also the number of flows above which
+     *     smaller ones are merged
+     */
+    public MovementDiagram(Movement movement, int maxArcs) {
+        this.movement = movement;
+        this.maxArcs = maxArcs;
+        before = shares(movement.before());
+        after = shares(movement.after());
+        ids = Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        ids.forEach(id -> indexById.put(id, indexById.size()));
+    }
+
+    private static Map<String, Balance.NodeShare> shares(Placement placement) {
+        Map<String, Balance.NodeShare> shares = new HashMap<>();
+        Balance.of(placement)
+                .nodes()
+                .forEach(nodeShare -> shares.put(nodeShare.node().id(), nodeShare));
+        return shares;
+    }
+
+    /** Writes the diagram into the current JSON object. */
+    public void write(Json json) {
+        boolean ring = !movement.arcs().isEmpty() && movement.arcs().size() <= maxArcs;
+        json.text("layout", ring ? "ring" : "wheel")
+                .text("method", movement.method().toString())
+                .number("moved", movement.moved().toDouble())
+                .objects("nodes", ids, id -> {
+                    json.text("id", id);
+                    writeShare(json, "before", before.get(id));
+                    writeShare(json, "after", after.get(id));
+                })
+                .objects(
+                        "arcs",
+                        ring ? ring() : wheel(),
+                        arc -> json.number("from", rounded(arc.from))
+                                .number("to", rounded(arc.to))
+                                .number("before", arc.before)
+                                .number("after", arc.after));
+    }
+
+    private static void writeShare(Json json, String name, Balance.@Nullable NodeShare node) {
+        json.objectOrNull(
+                name,
+                node,
+                owned -> json.number("share", owned.share().toDouble())
+                        .number("asked", owned.ideal().toDouble()));
+    }
+
+    private List<DrawnArc> ring() {
+        Space space = movement.after().ownership().space();
+        double onePosition = 1 / space.size().doubleValue();
+        List<DrawnArc> arcs = new ArrayList<>();
+        for (Arc arc : movement.arcs()) {
+            int wrap = arc.from().compareTo(arc.to()) > 0 ? 1 : 0;
+            double to = toTurns(space, arc.to()) + onePosition + wrap;
+            arcs.add(new DrawnArc(toTurns(space, arc.from()), to, indexOf(arc.before()), indexOf(arc.after())));
+        }
+        return arcs;
+    }
+
+    private List<DrawnArc> wheel() {
+        List<Segment> segments = movingSegments();
+        Map<Integer, Double> staying = new TreeMap<>(Map.of(NO_OWNER, 1.0));
+        for (Balance.NodeShare nodeShare : before.values()) {
+            staying.put(indexOf(nodeShare.node()), nodeShare.share().toDouble());
+            staying.merge(NO_OWNER, -nodeShare.share().toDouble(), Double::sum);
+        }
+        segments.forEach(segment -> staying.merge(segment.before, -segment.share, Double::sum));
+        staying.values().removeIf(share -> share < 1e-12);
+        staying.forEach((node, share) -> segments.add(new Segment(share, node, node)));
+
+        // Normalize, because sampled flows and exact shares may not add up to exactly 1.
+        double total = segments.stream().mapToDouble(Segment::share).sum();
+        List<DrawnArc> arcs = new ArrayList<>();
+        double from = 0;
+        for (Segment segment : segments) {
+            double to = from + segment.share / total;
+            arcs.add(new DrawnArc(from, to, segment.before, segment.after));
+            from = to;
+        }
+        return arcs;
+    }
+
+    /** Returns a segment for each of the largest flows, and merges the rest by source node. */
+    private List<Segment> movingSegments() {
+        List<Segment> segments = new ArrayList<>();
+        Map<Integer, Double> smaller = new TreeMap<>();
+        for (Flow flow : movement.flows()) {
+            if (segments.size() < maxArcs) {
+                segments.add(new Segment(flow.share().toDouble(), indexOf(flow.from()), indexOf(flow.to())));
+            } else {
+                smaller.merge(indexOf(flow.from()), flow.share().toDouble(), Double::sum);
+            }
+        }
+        segments.sort(Comparator.comparingInt(Segment::after).thenComparingInt(Segment::before));
+        smaller.forEach((node, share) -> segments.add(new Segment(share, node, SEVERAL_OWNERS)));
+        return segments;
+    }
+
+    private int indexOf(Node node) {
+        return indexById.getOrDefault(node.id(), NO_OWNER);
+    }
+
+    /** Returns the angle of a position on the ring, from 0 to 1. */
+    static double toTurns(Space space, Position position) {
+        return position.toBigInteger().doubleValue() / space.size().doubleValue();
+    }
+
+    /** Rounds to six decimal places, which is far below one pixel. */
+    static double rounded(double turn) {
+        return Math.round(turn * 1e6) / 1e6;
+    }
+}

@@ -1,0 +1,110 @@
+package dev.clockwise.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server of several clusters, its start and its end. */
+class RouterServerTest {
+
+    @TempDir
+    private Path folder;
+
+    private static String document(int port) {
+        return "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
+                + "  - { name: first, listen: 127.0.0.1:" + port + ", topology: topology.yaml }\n"
+                + "  - { name: second, listen: 127.0.0.1:0, topology: topology.yaml, users: [ { name: ada, password: \""
+                + TestServer.RIGHT + "\" } ] }\n";
+    }
+
+    @Test
+    void eachClusterHasAListenerOfItsOwn() throws Exception {
+        try (TestServer site = TestServer.ofDocument(folder, document(0))) {
+            int second = site.server().clusters().get(1).listener().address().getPort();
+            try (TestClient one = site.talk();
+                    TestClient two = new TestClient(second)) {
+                assertThat(one.call("SET k v")).isEqualTo("+OK\r\n");
+                assertThat(two.call("GET k")).isEqualTo("-NOAUTH Authentication required.\r\n");
+                assertThat(two.call("AUTH ada right")).isEqualTo("+OK\r\n");
+                assertThat(two.call("GET k")).isEqualTo("$1\r\nv\r\n");
+                assertThat(one.call("CLIENT LIST").split("id=", -1)).hasSize(2);
+            }
+        }
+    }
+
+    @Test
+    void secondServerOnSamePortFailsWithoutAffectingTheFirst() throws Exception {
+        try (TestServer site = TestServer.ofDocument(folder, document(0))) {
+            int port = site.port();
+            assertThatThrownBy(() -> TestServer.ofDocument(folder, document(port)))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage("cannot listen on 127.0.0.1:" + port
+                            + " (Address already in use): stop the process that is using the port, or"
+                            + " choose another port, or 0 for any free one");
+            try (TestClient talk = site.talk()) {
+                assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
+            }
+        }
+    }
+
+    @Test
+    void missingTopologyFailsStartup() {
+        String missing = document(0).replace("topology.yaml, users", "none.yaml, users");
+        assertThatThrownBy(() -> TestServer.ofDocument(folder, missing))
+                .isInstanceOf(DocumentException.class)
+                .hasMessageContaining("none.yaml: cannot be read: no such file");
+    }
+
+    @Test
+    void anAddressThatIsNotOfThisMachineIsRefused() {
+        String elsewhere = """
+                clockwise: 1
+                clusters:
+                  - { name: a, listen: 192.0.2.1:7379, topology: topology.yaml, insecure: true }
+                """;
+        assertThatThrownBy(() -> TestServer.ofDocument(folder, elsewhere))
+                .isInstanceOf(IOException.class)
+                .hasMessage("cannot listen on 192.0.2.1:7379 (Cannot assign requested address): use an address of"
+                        + " this machine");
+    }
+
+    @Test
+    void untaggedKeysOnSameNodeAreAllowedIfConfigured() throws Exception {
+        try (TestServer site = TestServer.ofFields(folder, ", together: same-node");
+                TestClient client = site.talk()) {
+            List<String> replies = new ArrayList<>();
+            for (int i = 0; i < 40; i++) {
+                replies.add(client.call("SINTER a b" + i)
+                        .replaceAll("(?s)^-CROSSNODE .*are on different nodes.*", "refused"));
+            }
+            assertThat(replies).containsOnly("*0\r\n", "refused").contains("*0\r\n", "refused");
+        }
+    }
+
+    /** Another type of placement would move most keys of an imported pool. */
+    @Test
+    void crossNodeErrorAdviceKeepsThePlacement() throws Exception {
+        Files.writeString(folder.resolve("imported.yaml"), """
+                clockwise: 1
+                placement: { dialect: twemproxy-ketama }
+                nodes: [{ id: "127.0.0.1:1", order: 0 }, { id: "127.0.0.1:2", order: 1 }]
+                """);
+        String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
+        try (TestServer site = TestServer.ofDocument(folder, document);
+                TestClient client = site.talk()) {
+            assertThat(client.call("RENAME a b"))
+                    .startsWith("-CROSSNODE")
+                    .doesNotContain("type: slots")
+                    .contains("hashTag", "clockwise plan");
+        }
+    }
+}

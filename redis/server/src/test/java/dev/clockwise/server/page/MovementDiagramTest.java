@@ -1,0 +1,99 @@
+package dev.clockwise.server.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.RendezvousRule;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.topology.json.Json;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What is drawn is true to scale, on a ring and on a wheel. */
+class MovementDiagramTest {
+
+    private static final List<Node> NODES =
+            List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2));
+
+    static Stream<Movement> movements() {
+        return Stream.of(
+                        Lesson.ring(NODES, 1),
+                        Placement.ring("a"),
+                        Placement.ring("a", "b"),
+                        Placement.modulo("a", "b", "c"),
+                        Placement.of(Topology.of(SlotsRule.NATIVE, NODES)),
+                        Placement.of(Topology.of(RendezvousRule.NATIVE, NODES)))
+                .flatMap(each -> Stream.of(
+                        Movement.of(each, each),
+                        Movement.of(each, each.minus("a")),
+                        Movement.of(each.minus("a"), each)));
+    }
+
+    private static JsonNode frame(Movement movement, int mostArcs) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (Json json = new Json(out)) {
+            json.object(() -> new MovementDiagram(movement, mostArcs).write(json));
+        }
+        return JsonMapper.shared().readTree(out.toByteArray());
+    }
+
+    private static void assertLength(JsonNode frame, Predicate<JsonNode> arcs, double share) {
+        assertThat(frame.get("arcs")
+                        .valueStream()
+                        .filter(arcs)
+                        .mapToDouble(arc ->
+                                arc.get("to").asDouble() - arc.get("from").asDouble())
+                        .sum())
+                .isCloseTo(share, within(1e-4));
+    }
+
+    @ParameterizedTest
+    @MethodSource("movements")
+    void arcsAddUpToTheSharesAndToWhatMoves(Movement movement) {
+        JsonNode frame = frame(movement, 1440);
+        assertLength(frame, arc -> true, 1);
+        assertLength(
+                frame,
+                arc -> !arc.get("before").equals(arc.get("after")),
+                movement.moved().toDouble());
+        for (int i = 0; i < frame.get("nodes").size(); i++) {
+            int node = i;
+            for (String side : List.of("before", "after")) {
+                assertLength(
+                        frame,
+                        arc -> arc.get(side).asInt() == node,
+                        frame.get("nodes").get(node).path(side).path("share").asDouble(0));
+            }
+        }
+    }
+
+    @Test
+    void ringArcsMatchOwnerPositions() {
+        Placement before = Lesson.ring(NODES, 10);
+        JsonNode frame = frame(Movement.of(before, before.minus("b")), 1440);
+        assertThat(frame.get("arcs")).hasSizeGreaterThan(10).allSatisfy(arc -> {
+            double middle = (arc.get("from").asDouble() + arc.get("to").asDouble()) / 2 % 1;
+            assertThat(before.ownerAt((long) (middle * 0x1p32)))
+                    .isEqualTo(NODES.get(arc.get("before").asInt()));
+        });
+    }
+
+    @Test
+    void tooManyFlowsAreSummedUp() {
+        JsonNode frame =
+                frame(Movement.of(Placement.modulo("a", "b", "c", "d"), Placement.modulo("a", "b", "c", "d", "e")), 2);
+        assertThat(frame.get("arcs")).hasSize(2 + 4 + 4);
+        assertLength(frame, arc -> arc.get("after").asInt() == -2, 0.8 - 2 * 0.05);
+    }
+}

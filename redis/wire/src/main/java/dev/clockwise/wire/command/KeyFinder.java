@@ -1,0 +1,147 @@
+package dev.clockwise.wire.command;
+
+import dev.clockwise.wire.resp.Request;
+
+/**
+ * Strategies for finding the keys in a request. Most commands use the key specs that Redis reports. Commands whose
+ * specs miss keys, or can mistake an option value for a keyword, are parsed the way the command itself parses them.
+ */
+enum KeyFinder {
+    /** Uses the server's key specs. */
+    SPECS {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            for (int i = 0; i < command.keySpecs().size() && positions.error() == null; i++) {
+                command.keySpecs().get(i).find(command, request, positions);
+            }
+        }
+    },
+
+    /** {@code SORT key [BY pattern] [GET pattern]... [STORE destination]}: only the last destination is used. */
+    SORT {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            int store = 0;
+            int last = request.argumentCount() - 1;
+            for (int i = 2; i <= last; i++) {
+                if (request.argumentEquals(i, "limit")) {
+                    i += 2;
+                } else if (i < last && (request.argumentEquals(i, "by") || request.argumentEquals(i, "get"))) {
+                    if (isPattern(request, ++i)) {
+                        positions.reject("ERR " + command.name()
+                                + " with a BY or GET pattern is refused: the keys that the pattern refers to may"
+                                + " be on other nodes");
+                        return;
+                    }
+                } else if (i < last && command.name().equals("sort") && request.argumentEquals(i, "store")) {
+                    store = ++i;
+                }
+            }
+            positions.add(1);
+            if (store > 0) {
+                positions.add(store);
+            }
+        }
+
+        private boolean isPattern(Request request, int argument) {
+            int start = request.start(argument);
+            return request.frame().indexOf(start, start + request.length(argument), (byte) '*') >= 0;
+        }
+    },
+
+    /** {@code GEORADIUS key ... [STORE destination] [STOREDIST destination]}: every destination counts. */
+    GEORADIUS {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            positions.add(1);
+            for (int i = -command.arity(); i < request.argumentCount() - 1; i++) {
+                if (request.argumentEquals(i, "store") || request.argumentEquals(i, "storedist")) {
+                    positions.add(++i);
+                }
+            }
+        }
+    },
+
+    /** {@code XREAD [options] STREAMS key... id...}. */
+    XREAD {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            int first = indexOfOption(request, "streams") + 1;
+            int remaining = request.argumentCount() - first;
+            if (first == 1 || remaining == 0) {
+                positions.reject("ERR syntax error");
+            } else if (remaining % 2 != 0) {
+                positions.reject("ERR Unbalanced XREAD list of streams: "
+                        + "for each stream key an ID or '$' must be specified.");
+            } else {
+                for (int i = 0; i < remaining / 2; i++) {
+                    positions.add(first + i);
+                }
+            }
+        }
+
+        @Override
+        boolean blocks(Request request) {
+            return indexOfOption(request, "block") > 0;
+        }
+
+        /**
+         * Returns the index of an option, or 0 if it does not occur up to STREAMS. Unknown options are left for the
+         * node to reject.
+         */
+        private int indexOfOption(Request request, String lowerCase) {
+            int i = 1;
+            while (i < request.argumentCount()) {
+                if (request.argumentEquals(i, lowerCase)) {
+                    return i;
+                } else if (request.argumentEquals(i, "streams")) {
+                    return 0;
+                } else if (request.argumentEquals(i, "block")
+                        || request.argumentEquals(i, "count")
+                        || request.argumentEquals(i, "claim")
+                        || request.argumentEquals(i, "maxcount")
+                        || request.argumentEquals(i, "maxsize")) {
+                    i += 2;
+                } else if (request.argumentEquals(i, "group")) {
+                    i += 3;
+                } else {
+                    i++;
+                }
+            }
+            return 0;
+        }
+    },
+
+    /** {@code COPY source destination [DB number] [REPLACE]}: only database 0 is allowed. */
+    COPY {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            for (int i = 3; i < request.argumentCount() - 1; i++) {
+                if (request.argumentEquals(i, "db") && !request.argumentEquals(++i, "0")) {
+                    positions.reject("ERR copy to another database is refused: only database 0 is supported");
+                    return;
+                }
+            }
+            positions.add(1);
+            positions.add(2);
+        }
+    };
+
+    static KeyFinder of(String command) {
+        return switch (command) {
+            case "sort", "sort_ro" -> SORT;
+            case "georadius", "georadiusbymember" -> GEORADIUS;
+            case "xread", "xreadgroup" -> XREAD;
+            case "copy" -> COPY;
+            default -> SPECS;
+        };
+    }
+
+    /** Adds the request's keys to {@code positions}, or records an error there. */
+    abstract void find(CommandSpec command, Request request, KeyPositions positions);
+
+    /** Returns whether the request's options make it block. */
+    boolean blocks(Request request) {
+        return false;
+    }
+}
