@@ -55,7 +55,7 @@ public interface NodeClient {
         return new CommandFailure(error, true);
     }
 
-    /** Sends a command that {@code Words.command} encodes. An error reply fails the result with its {@link #errorException}. */
+    /** Sends a command that {@code RespConversions.command} encodes. An error reply fails the result with its {@link #errorException}. */
     default CompletableFuture<Value> execute(Object... parts) {
         return execute(RespConversions.command(parts));
     }

@@ -62,7 +62,7 @@ class BackendBoundaryTest {
             .orShould()
             .accessTargetWhere(signatureHas(TRANSPORT))
             .orShould()
-            .callMethod(FleetLoop.class, "shared", Node.class);
+            .callMethod(FleetLoop.class, "sharedConnections", Node.class);
     private static final ArchRule NO_IMPLEMENTATION = noClasses()
             .should()
             .dependOnClassesThat(IMPLEMENTATION)
