@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.Generated;
 import dev.clockwise.testkit.RedisServer;
@@ -63,7 +63,7 @@ class MetricsMarkdownTest {
                 TestServer router = TestServer.ofNodes(directory, List.of(node("a", first), node("b", second)))) {
             await().until(() -> router.json("/ready").get("up").asInt() == 2);
             // Some metrics exist only with replication.
-            router.serve(EmptyServers.replicated(
+            router.serve(ReplicationBootstrap.initialize(
                     router.revision().then(router.topology().withReplicas(2))));
 
             String scrape = router.get("/metrics").body();

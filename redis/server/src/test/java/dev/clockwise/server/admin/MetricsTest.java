@@ -127,16 +127,16 @@ class MetricsTest {
     @Test
     void countersGrowByWhatWasSent() throws Exception {
         try (TestClient client = fleet.talk()) {
-            assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
+            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             Map<String, Double> before = scrape();
             assertThat(before.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
             for (int i = 0; i < 100; i++) {
-                assertThat(client.ask("SET k" + i + " value")).isEqualTo("+OK\r\n");
-                assertThat(client.ask("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
+                assertThat(client.call("SET k" + i + " value")).isEqualTo("+OK\r\n");
+                assertThat(client.call("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
             }
-            assertThat(client.ask("LPUSH k1 x")).startsWith("-WRONGTYPE");
-            client.ask("DEL k1");
-            client.ask("DBSIZE");
+            assertThat(client.call("LPUSH k1 x")).startsWith("-WRONGTYPE");
+            client.call("DEL k1");
+            client.call("DBSIZE");
             Map<String, Double> after = scrape();
             assertThat(grown(before, after, "overwrite", "answered")).isEqualTo(100);
             assertThat(grown(before, after, "read", "answered")).isEqualTo(100);
@@ -165,7 +165,7 @@ class MetricsTest {
     }
 
     @Test
-    void whatFailsIsCountedByWhatIsKnownOfIt() throws Exception {
+    void failedCommandsAreCountedByOutcome() throws Exception {
         Node lost = fleet.topology().node("a").orElseThrow();
         String key = "k";
         while (!fleet.listener().fleet().table().placement().owner(key).equals(lost)) {
@@ -175,9 +175,9 @@ class MetricsTest {
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         try (TestClient client = fleet.talk()) {
             String asked = key;
-            await().atMost(PATIENCE).until(() -> client.ask("GET " + asked).startsWith("-NODEDOWN"));
+            await().atMost(PATIENCE).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
             Map<String, Double> before = scrape();
-            assertThat(client.ask("GET " + key)).startsWith("-NODEDOWN");
+            assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
             Map<String, Double> after = scrape();
             assertThat(grown(before, after, "read", "down")).isEqualTo(1);
             assertThat(after.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))

@@ -77,7 +77,7 @@ class CommandsMarkdownTest {
 
     @Test
     void referencePageMatchesCommandTable() throws IOException {
-        Generated.check(Generated.path("docs/reference/redis-commands.md"), page(), CommandsMarkdownTest.class);
+        Generated.check(Generated.path("docs/commands.md"), page(), CommandsMarkdownTest.class);
     }
 
     private static String page() {
@@ -90,14 +90,15 @@ class CommandsMarkdownTest {
             if (table.isContainer(spec) || spec.name().equals("wait")) {
                 continue;
             }
-            if (spec.treatment() == Treatment.REFUSED) {
+            if (spec.routingMode() == RoutingMode.REFUSED) {
                 refused.computeIfAbsent(spec.note(), reason -> new ArrayList<>())
                         .add(name(spec));
             } else {
-                String gather =
-                        spec.gather() == Gather.NONE ? "" : spec.gather().words();
+                String gather = spec.aggregation() == ReplyAggregation.NONE
+                        ? ""
+                        : spec.aggregation().description();
                 served.computeIfAbsent(
-                                List.of(kind(spec), spec.treatment().words(), gather, spec.note()),
+                                List.of(kind(spec), spec.routingMode().description(), gather, spec.note()),
                                 way -> new ArrayList<>())
                         .add(name(spec));
             }
