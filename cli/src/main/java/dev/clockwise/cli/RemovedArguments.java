@@ -16,7 +16,7 @@ final class RemovedArguments {
             "clockwise compare --no-time",
             "omit it; compare no longer measures time, so its output is always reproducible",
             "clockwise dialects --markdown",
-            "read docs/dialects.md, or use --json",
+            "read docs/reference/dialects.md, or use --json",
             "clockwise plan --svg",
             "use --html FILE and click Save picture on that page");
 

@@ -26,7 +26,7 @@ class ChoosingTest {
 
     @Test
     void documentedNumbersMatchCommandOutput() throws IOException {
-        String text = Files.readString(ExampleFiles.root().resolve("docs/choosing.md"));
+        String text = Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-placement.md"));
         Map<String, JsonNode> ten = placements(text, 10);
         Map<String, JsonNode> hundred = placements(text, 100);
         List<List<String>> rows = rows(text, "figures");

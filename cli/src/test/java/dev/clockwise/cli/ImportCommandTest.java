@@ -54,7 +54,7 @@ class ImportCommandTest {
                 .containsExactly(
                         EXAMPLE + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
                                 + " twemproxy redistributes its keys to the others; for a cache, see policy:"
-                                + " reroute in docs/server-document.md",
+                                + " reroute in docs/reference/configuration.md",
                         EXAMPLE + ":2: note: left out, with no known effect on key placement: listen (line 3),"
                                 + " redis (line 11), server_failure_limit (line 9), server_retry_timeout (line 8),"
                                 + " timeout (line 10)");

@@ -219,7 +219,7 @@ class MoveCommandTest {
         }
         second.close();
         assertThat(run(1, "move --cancel --force").err())
-                .contains("the remaining originals are kept", "docs/failures.md")
+                .contains("the remaining originals are kept", "docs/guides/failures.md")
                 .doesNotContain("to delete the leftover keys");
         assertThat(ask(first, "GET k1")).contains("v");
     }

@@ -15,7 +15,7 @@ class RemovedArgumentsTest {
             check --nodes a,b --routers 3           | clockwise check: --routers was removed: omit it; routers on
             check --routers=3 --nodes a,b           | clockwise check: --routers was removed: omit it; routers on
             compare --nodes a,b --no-time           | clockwise compare: --no-time was removed: leave it out
-            dialects --markdown                     | clockwise dialects: --markdown was removed: read docs/dialects.md
+            dialects --markdown                     | clockwise dialects: --markdown was removed: read docs/reference/dialects.md
             plan --nodes a,b --add c --svg ring.svg | clockwise plan: --svg was removed: use --html FILE
             import - --format jedis                 | clockwise import: --format jedis was removed: write a topology
             import - --format libmemcached          | clockwise import: --format libmemcached was removed: write a

@@ -47,7 +47,7 @@ class TopologyOptionsTest {
     void rejectsInvalidOptions() {
         assertThat(refusalOf("rings"))
                 .isEqualTo("--placement must be a type or a dialect (was \"rings\"): write ring; see"
-                        + " docs/choosing.md for the types, and clockwise dialects for the dialects");
+                        + " docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
         assertThat(refusalOf("nginx")).contains("(was \"nginx\"): write nginx-consistent or nginx-hash; docs/");
         assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose one; docs/");
         assertThat(refusalOf("{ type: nginx-hash }"))

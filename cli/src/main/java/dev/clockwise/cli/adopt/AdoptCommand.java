@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise adopt examples/sessions.yaml --out adopted.yaml",
             "  clockwise plan -t adopted.yaml --add session-4 --save next.yaml",
             "",
-            "See docs/leaving.md for the migration steps."
+            "See docs/guides/migrating-from-twemproxy.md for the migration steps."
         })
 public final class AdoptCommand implements Callable<Integer> {
 

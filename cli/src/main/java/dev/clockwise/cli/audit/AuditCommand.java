@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if stray keys or differing replicas remain, a node is not in sync, or the scan"
                     + " reached --budget. Exits with 2 if a node could not be read or the removal or repair was"
-                    + " aborted. See docs/audit.md."
+                    + " aborted. See docs/reference/audit.md."
         })
 public final class AuditCommand extends ReportCommand {
 

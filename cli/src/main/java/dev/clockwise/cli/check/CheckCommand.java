@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         name = "check",
         description = {
             "Check a topology for production risks.",
-            "Each finding shows the measured value, its limit and a remedy. See docs/checklist.md for"
+            "Each finding shows the measured value, its limit and a remedy. See docs/reference/findings.md for"
                     + " all findings.",
             "With --keys, the check determines whether skew comes from the placement or from the keys."
                     + " With --load or --admin, it proposes new weights. Nothing is modified."

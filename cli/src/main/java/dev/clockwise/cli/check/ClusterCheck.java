@@ -60,14 +60,14 @@ final class ClusterCheck {
                 snapshot.disagreeing(),
                 "different slot owners are reported by " + Formatting.list(snapshot.disagreeing(), 5),
                 "the same slot table on all nodes",
-                "check that the nodes can reach each other's cluster bus ports; see docs/cluster-moves.md");
+                "check that the nodes can reach each other's cluster bus ports; see docs/reference/redis-cluster.md");
         addIfAny(
                 findings,
                 FindingName.UNCOVERED_SLOTS,
                 snapshot.uncovered(),
                 "no reachable node owns slots " + SlotTransfer.format(snapshot.uncovered()),
                 "an owner for each slot",
-                "start the owner or wait for its failover; if its keys are lost, see docs/cluster-moves.md");
+                "start the owner or wait for its failover; if its keys are lost, see docs/reference/redis-cluster.md");
         List<String> withoutReplica = snapshot.owners().stream()
                 .filter(owner -> snapshot.replicasOf(owner).isEmpty())
                 .toList();

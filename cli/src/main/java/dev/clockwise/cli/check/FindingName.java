@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The types of finding that {@code clockwise check} reports. Scripts and {@code --accept} depend on these names, so
- * they must not change. A test compares names, meanings and order with the table in {@code docs/checklist.md}.
+ * they must not change. A test compares names, meanings and order with the table in {@code docs/reference/findings.md}.
  */
 public enum FindingName {
     TOO_FEW_POINTS("the ring has too few points (virtual nodes) to meet --balance"),

@@ -106,7 +106,7 @@ final class HashCheck implements Check {
      */
     static String remedyUnlessDialect(CheckInput input, String remedy) {
         return input.topology().rule() instanceof DialectRule
-                ? "accept this finding, or migrate off this dialect: see docs/leaving.md"
+                ? "accept this finding, or migrate off this dialect: see docs/guides/migrating-from-twemproxy.md"
                 : remedy;
     }
 

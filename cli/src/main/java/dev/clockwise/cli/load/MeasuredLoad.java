@@ -37,7 +37,7 @@ public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
                         + (key.remedy().equals(BusyKey.NEAR_CACHE)
                                 ? "Serve it from the near cache"
                                 : "Split it into several keys")
-                        + " (docs/hot-keys.md).");
+                        + " (docs/guides/hot-keys.md).");
     }
 
     private double rateAtNode(BusyKey key) {

@@ -159,7 +159,7 @@ final class ClusterMove {
         if (preflight.has(PreflightFinding.Level.REFUSED)) {
             report.printJson("refused", null);
             throw new CliException("a preflight check rejected this move ("
-                    + preflight.findings().get(0).name() + "): see docs/cluster-moves.md; nothing was changed");
+                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
         }
         boolean risky = preflight.has(PreflightFinding.Level.RISK) && !settings.force();
         boolean interactive = terminal.stdinIsTty() && !settings.json();

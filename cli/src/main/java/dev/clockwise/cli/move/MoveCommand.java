@@ -75,7 +75,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 if the move completed, even with a warning about leftover keys; 1 if it was"
                     + " not confirmed, was stopped by another process, or a target may have lost keys; 2 if it was"
-                    + " rejected or failed; 130 after Ctrl-C. See docs/moving.md, and docs/cluster-moves.md for"
+                    + " rejected or failed; 130 after Ctrl-C. See docs/guides/resharding.md, and docs/reference/redis-cluster.md for"
                     + " Redis Cluster."
         })
 public final class MoveCommand implements Callable<Integer> {
@@ -264,7 +264,7 @@ public final class MoveCommand implements Callable<Integer> {
                     PreflightFinding.Level.WARNING,
                     "one-node",
                     "with more than one node, multi-key commands and transactions may fail with"
-                            + " CROSSNODE unless their keys share a hash tag: see docs/frameworks.md first"));
+                            + " CROSSNODE unless their keys share a hash tag: see docs/reference/frameworks.md first"));
         }
         return findings;
     }
@@ -311,7 +311,7 @@ public final class MoveCommand implements Callable<Integer> {
         printJson(storeName, refused ? "refused" : "declined");
         if (refused) {
             throw new CliException("a preflight check rejected this move ("
-                    + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
+                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
         }
         terminal.warn(MoveText.notMovedMessage(preflight.has(PreflightFinding.Level.RISK) && !force, isInteractive()));
         return ExitCodes.PROBLEM_FOUND;

@@ -52,7 +52,7 @@ final class MoveTargetOptions {
             names = "--replicas",
             paramLabel = "N",
             description = "Set the replication factor: store each key on N nodes. 1 disables replication. See"
-                    + " docs/replication.md.")
+                    + " docs/reference/replication.md.")
     private @Nullable String replicas;
 
     @Option(names = "--reverse", description = "Undo the last move, keeping all data written since.")

@@ -225,7 +225,7 @@ public final class TopologyOptions {
             List<String> known = TopologyDocument.placements();
             throw new CliException(PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
                     + NameSuggestions.suggest(placement, known, "choose a supported one")
-                    + "; see docs/choosing.md for the types, and clockwise dialects for the dialects");
+                    + "; see docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
         }
         String field = Dialects.named(placement).isPresent() ? "dialect" : "type";
         String options = isBareName ? "{ " + field + ": " + placement + " }" : placement;

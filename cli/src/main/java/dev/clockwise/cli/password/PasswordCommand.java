@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
             "  clockwise password",
             "  openssl rand -base64 24 | tee secret.txt | clockwise password",
             "",
-            "Only the first line of input is used. See docs/server-document.md for where to put the hash."
+            "Only the first line of input is used. See docs/reference/configuration.md for where to put the hash."
         })
 public final class PasswordCommand implements Callable<Integer> {
 

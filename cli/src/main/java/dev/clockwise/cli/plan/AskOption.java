@@ -105,10 +105,10 @@ public final class AskOption {
             terminal.printErr(
                     applied
                             ? "note: the change has been applied, so these stale values are being served:"
-                                    + " see docs/audit.md"
+                                    + " see docs/reference/audit.md"
                             : "note: if the current owners have lost these keys, keep them, because they"
                                     + " are the only copies. Otherwise, run clockwise audit --remove before the"
-                                    + " change, and empty any server that you add (docs/audit.md)");
+                                    + " change, and empty any server that you add (docs/reference/audit.md)");
         }
         if (!staleValues.unchecked().isEmpty()) {
             terminal.printErr(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "  clockwise rebalance -t zk://zk-1/cache --admin https://router-1:7070,https://router-2:7070 --move",
             "",
             "Exits with 0 if the load is balanced and 1 if it is not. If --move starts a move, its exit"
-                    + " code is used. See docs/hot-keys.md."
+                    + " code is used. See docs/guides/hot-keys.md."
         })
 public final class RebalanceCommand extends ReportCommand {
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "  clockwise recover -t zk://zk-1/cache --yes --json",
             "",
             "Exit codes: 0 if all nodes are in sync; 1 if the recovery was not confirmed; 2 if it is"
-                    + " impossible or failed. See docs/replication.md."
+                    + " impossible or failed. See docs/guides/failures.md."
         })
 public final class RecoverCommand implements Callable<Integer> {
 

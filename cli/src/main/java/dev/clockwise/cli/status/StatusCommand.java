@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
             "Exit codes: 0 if healthy; 1 if a router reports a problem; 2 if a router could not be"
-                    + " queried. See docs/health.md."
+                    + " queried. See docs/guides/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {
 

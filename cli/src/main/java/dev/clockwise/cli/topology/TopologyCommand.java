@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
             "  clockwise topology rollback -t topology.yaml 4",
             "",
             "Exits with 1 if a change was not confirmed, two versions differ, or a router is out of"
-                    + " date. See docs/versions.md."
+                    + " date. See docs/reference/topology-stores.md."
         })
 public final class TopologyCommand {
 

@@ -73,8 +73,8 @@ import picocli.CommandLine.Option;
             "  clockwise up -c server.yaml",
             "",
             "On Ctrl-C or SIGTERM, the router stops accepting connections, waits up to five seconds for"
-                    + " pending replies, and exits with 130 or 143 respectively. See docs/commands.md for the"
-                    + " supported Redis commands and docs/admin.md for the admin API."
+                    + " pending replies, and exits with 130 or 143 respectively. See docs/reference/redis-commands.md for the"
+                    + " supported Redis commands and docs/reference/admin-api.md for the admin API."
         })
 public final class UpCommand implements Callable<Integer> {
 
@@ -91,7 +91,7 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "Read the configuration from this server document (docs/server-document.md). Can be"
+            description = "Read the configuration from this server document (docs/reference/configuration.md). Can be"
                     + " combined only with --log and --open.")
     private @Nullable Path config;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real software with the settings of docs/frameworks.md, during a move. A script runs one round for each line of its
+ * Real software with the settings of docs/reference/frameworks.md, during a move. A script runs one round for each line of its
  * input. It then prints "ok", or ends with an error.
  */
 @Tag("long")

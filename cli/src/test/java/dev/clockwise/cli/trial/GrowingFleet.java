@@ -32,7 +32,7 @@ final class GrowingFleet implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Starts with these settings and no others. The row of the software in docs/frameworks.md must have each. */
+    /** Starts with these settings and no others. The row of the software in docs/reference/frameworks.md must have each. */
     void start(String software, String... settings) throws Exception {
         String row = Files.readAllLines(Path.of("../docs/reference/frameworks.md")).stream()
                 .filter(line -> line.startsWith("| " + software + " |"))

@@ -31,7 +31,7 @@ import org.springframework.session.data.redis.config.annotation.web.http.EnableR
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDestroyedEvent;
 
-/** Spring Session with its defaults and the settings of docs/frameworks.md, during a move. */
+/** Spring Session with its defaults and the settings of docs/reference/frameworks.md, during a move. */
 @Tag("long")
 class SpringTrialTest {
 
@@ -49,7 +49,7 @@ class SpringTrialTest {
     @EnableRedisIndexedHttpSession
     static class Indexed {}
 
-    /** The beans of docs/embedding.md. */
+    /** The beans of docs/guides/library.md. */
     @Configuration
     static class Embedded {
         @Bean
@@ -145,7 +145,7 @@ class SpringTrialTest {
                 // Two random ids can share a slot.
                 assertThatThrownBy(() -> visitors.forEach(each -> logIn(sessions, "ada")))
                         .rootCause()
-                        .hasMessageContainingAll("CROSSNODE", "docs/frameworks.md");
+                        .hasMessageContainingAll("CROSSNODE", "docs/reference/frameworks.md");
 
                 fleet.moveDuring(
                         () -> assertThat(visitors).allMatch(id -> sessions.findById(id) != null),

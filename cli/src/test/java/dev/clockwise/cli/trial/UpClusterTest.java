@@ -6,7 +6,7 @@ import dev.clockwise.testkit.TestClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The demo of docs/cluster.md, by the two commands that it prints. */
+/** The demo of docs/guides/choosing-a-backend.md, by the two commands that it prints. */
 @Tag("long")
 @Tag("exhaustive")
 class UpClusterTest {

@@ -11,8 +11,8 @@
  *       {@code Dialects.collect}. Put any new hash function in {@link dev.clockwise.dialect.hash}.
  *   <li>Record the real program's results in {@code src/test/resources/dialects}, and list the file in
  *       {@code RecordedOwnersTest}. Tests against the running program belong in the {@code peers} module.
- *   <li>Run {@code DialectsDocumentTest} in the {@code cli} module to generate the new text of
- *       {@code docs/dialects.md}.
+ *   <li>Run {@code DialectsMarkdownTest} with {@code -Dclockwise.write=true} to regenerate
+ *       {@code docs/reference/dialects.md}.
  * </ol>
  */
 @NullMarked

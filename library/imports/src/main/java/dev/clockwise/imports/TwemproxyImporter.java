@@ -167,7 +167,7 @@ final class TwemproxyImporter {
                     value.place(),
                     "auto_eject_hosts: true was left out: while a server is ejected, twemproxy"
                             + " redistributes its keys to the others; for a cache, see policy: reroute in"
-                            + " docs/server-document.md");
+                            + " docs/reference/configuration.md");
         } else {
             pool.ignore(value.place(), "auto_eject_hosts");
         }

@@ -3,7 +3,7 @@
  * programs; module {@code server} puts it on a public port.
  *
  * <p>Command code ({@code command}, {@code channels}) reaches the nodes through {@code backend.Backend}, which
- * {@code standalone}, {@code replication.routing} and {@code cluster.routing} implement. {@code docs/architecture.md} lists all
+ * {@code standalone}, {@code replication.routing} and {@code cluster.routing} implement. {@code docs/design/architecture.md} lists all
  * packages.
  *
  * <p><b>GET user:42</b> is handled entirely in the client's event loop:

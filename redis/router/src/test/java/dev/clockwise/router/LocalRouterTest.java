@@ -121,7 +121,7 @@ class LocalRouterTest {
         for (int i = 0; i < 20; i++) {
             assertThat(talk.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
         }
-        assertThat(talk.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/frameworks.md");
+        assertThat(talk.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/reference/frameworks.md");
     }
 
     @Test
@@ -165,7 +165,7 @@ class LocalRouterTest {
         assertThat(talk.call("WATCH " + a) + talk.call("MULTI")).isEqualTo(OK + OK);
         assertThat(talk.call("SET " + b + " 1"))
                 .startsWith("-CROSSNODE")
-                .contains("transaction=False", "docs/frameworks.md");
+                .contains("transaction=False", "docs/reference/frameworks.md");
         assertThat(talk.call("EXEC")).startsWith("-EXECABORT");
         assertThat(talk.call("MULTI") + talk.call("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
         assertThat(talk.call("RENAME " + a + " " + b)).startsWith("-CROSSNODE");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Names, users and TLS. The operator has the rights that docs/agreement.md asks for, and the router here may only read. */
+/** Names, users and TLS. The operator has the rights that docs/reference/topology-stores.md asks for, and the router here may only read. */
 class StoreAccessTest {
 
     @ParameterizedTest

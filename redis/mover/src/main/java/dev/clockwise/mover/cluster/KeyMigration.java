@@ -210,7 +210,7 @@ final class KeyMigration {
                 .toList();
         return new MoveException(holder.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
                 + ", but " + owner.server()
-                + " owns that slot: they may be stale, so see docs/cluster-moves.md on whether to delete or keep them");
+                + " owns that slot: they may be stale, so see docs/reference/redis-cluster.md on whether to delete or keep them");
     }
 
     private void setSlot(ClusterMember node, int slot, String state) {

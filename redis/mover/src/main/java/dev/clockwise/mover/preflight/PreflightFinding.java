@@ -4,7 +4,7 @@ package dev.clockwise.mover.preflight;
  * A problem found before a move.
  *
  * @param level the severity
- * @param name a stable identifier for scripts, listed in docs/moving.md
+ * @param name a stable identifier for scripts, listed in docs/reference/findings.md
  * @param text one line with the problem and its remedy
  */
 public record PreflightFinding(Level level, String name, String text) {

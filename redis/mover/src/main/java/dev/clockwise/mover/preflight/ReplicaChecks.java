@@ -175,7 +175,7 @@ final class ReplicaChecks {
                     anyWrites ? WARNING : RISK,
                     "store",
                     "router " + readOnlyRouters
-                            + " may not write the topology, so it cannot fail a node over: give it write access, as docs/agreement.md shows");
+                            + " may not write the topology, so it cannot fail a node over: give it write access, as docs/reference/topology-stores.md shows");
         } else if (!anyWrites && !unknown.isEmpty()) {
             add(
                     WARNING,

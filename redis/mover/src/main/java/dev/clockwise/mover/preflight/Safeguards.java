@@ -123,7 +123,7 @@ final class Safeguards {
                     WARNING,
                     "store",
                     "no router may write the topology (" + names + "), so " + outage
-                            + ": give them write access, as docs/agreement.md shows"));
+                            + ": give them write access, as docs/reference/topology-stores.md shows"));
         }
     }
 

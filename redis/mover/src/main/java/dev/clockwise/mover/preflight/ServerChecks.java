@@ -108,7 +108,7 @@ final class ServerChecks {
                     server + " does not support "
                             + String.join(", ", server.permissions().removed())
                             + ": the provider or rename-command has disabled it, and no ACL can enable it; see"
-                            + " \"Managed services\" in docs/router.md");
+                            + " \"Managed services\" in docs/reference/router.md");
         }
         if (!server.permissions().missing().isEmpty()) {
             add(

@@ -174,7 +174,7 @@ class PreflightTest {
 
     @Test
     void documentedAclAllowsEveryCheck() throws Exception {
-        String manual = Files.readString(Path.of("../../docs/router.md"));
+        String manual = Files.readString(Path.of("../../docs/reference/router.md"));
         String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
         assertThat(told(check(allowing(rules, "--save", "3600 1"), allowing(rules, "--save", "3600 1"))))
                 .isEmpty();

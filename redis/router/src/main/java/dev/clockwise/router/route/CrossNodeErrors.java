@@ -19,7 +19,7 @@ public final class CrossNodeErrors {
 
     private static final int MAX_LISTED_KEYS = 4;
 
-    private static final String DOC_HINT = "; docs/frameworks.md has the setting for each framework";
+    private static final String DOC_HINT = "; docs/reference/frameworks.md has the setting for each framework";
 
     private CrossNodeErrors() {}
 

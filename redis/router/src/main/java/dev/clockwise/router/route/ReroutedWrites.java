@@ -100,7 +100,7 @@ final class ReroutedWrites {
                             && isHeapFull())) {
                 LOG.warn(
                         "too many keys were written to fallback nodes to track them: node {} will be"
-                                + " flushed before it serves again (see docs/limits.md)",
+                                + " flushed before it serves again (see docs/reference/limits.md)",
                         node.quotedId());
                 overflowed = true;
                 keys.replaceAll((id, known) -> new HashSet<>());

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The router's configuration file, in YAML or JSON, as described in {@code docs/server-document.md}. Parsing is strict:
+ * The router's configuration file, in YAML or JSON, as described in {@code docs/reference/configuration.md}. Parsing is strict:
  * unknown, duplicate and out-of-range fields are errors. Errors include the line number and never reveal secrets.
  * Immutable.
  *

@@ -77,7 +77,7 @@ class CommandsMarkdownTest {
 
     @Test
     void referencePageMatchesCommandTable() throws IOException {
-        Generated.check(Generated.path("docs/commands.md"), page(), CommandsMarkdownTest.class);
+        Generated.check(Generated.path("docs/reference/redis-commands.md"), page(), CommandsMarkdownTest.class);
     }
 
     private static String page() {
