@@ -39,7 +39,7 @@ class MoveUnderTrafficTest {
     /** A slow machine must not look like a router that hangs. */
     private static final String PATIENTLY = " --patience 10";
 
-    private static final String FAULTLESS = ", 0 misses, 0 old values, 0 errors";
+    private static final String FAULTLESS = ", 0 misses, 0 stale values, 0 errors";
 
     @TempDir
     private Path folder = Path.of("");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class UpReplicatedTest {
 
-    private static final String NOTHING_LOST = " 0 misses, 0 old values, ";
+    private static final String NOTHING_LOST = " 0 misses, 0 stale values, ";
     private static final int KEYS = 100;
 
     @TempDir
@@ -89,8 +89,9 @@ class UpReplicatedTest {
 
     @Test
     void demoCrashAndLaterMovesLoseNoKeys() throws Exception {
-        List<String> shown = Stream.of(Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-backend.md"))
-                        .split("```\\w*\n", -1))
+        List<String> shown = Stream.of(
+                        Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-backend.md"))
+                                .split("```\\w*\n", -1))
                 .filter(block -> block.contains("kill -9"))
                 .flatMap(String::lines)
                 .map(line -> line.replaceFirst("^#\\s+| +#.*", ""))

@@ -223,9 +223,10 @@ public final class TopologyOptions {
         }
         if (isBareName && !TopologyDocument.placements().contains(placement)) {
             List<String> known = TopologyDocument.placements();
-            throw new CliException(PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
-                    + NameSuggestions.suggest(placement, known, "choose a supported one")
-                    + "; see docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
+            throw new CliException(
+                    PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
+                            + NameSuggestions.suggest(placement, known, "choose a supported one")
+                            + "; see docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
         }
         String field = Dialects.named(placement).isPresent() ? "dialect" : "type";
         String options = isBareName ? "{ " + field + ": " + placement + " }" : placement;

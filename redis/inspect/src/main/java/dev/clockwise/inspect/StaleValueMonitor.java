@@ -100,7 +100,8 @@ public final class StaleValueMonitor {
         long epoch = after.topology().epoch();
         staleValues
                 .found()
-                .forEach(holder -> LOG.warn("topology epoch {}: {}; see docs/reference/audit.md", epoch, holder.describe()));
+                .forEach(holder ->
+                        LOG.warn("topology epoch {}: {}; see docs/reference/audit.md", epoch, holder.describe()));
         if (!staleValues.unchecked().isEmpty()) {
             LOG.info(
                     "topology epoch {}: could not check these nodes for stale values: {}",

@@ -208,9 +208,10 @@ final class KeyMigration {
                         .map(key -> Formatting.quoted(key.toString()) + " in database " + database.index()))
                 .limit(3)
                 .toList();
-        return new MoveException(holder.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
-                + ", but " + owner.server()
-                + " owns that slot: they may be stale, so see docs/reference/redis-cluster.md on whether to delete or keep them");
+        return new MoveException(
+                holder.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
+                        + ", but " + owner.server()
+                        + " owns that slot: they may be stale, so see docs/reference/redis-cluster.md on whether to delete or keep them");
     }
 
     private void setSlot(ClusterMember node, int slot, String state) {
