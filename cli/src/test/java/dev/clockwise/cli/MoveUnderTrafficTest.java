@@ -119,7 +119,7 @@ class MoveUnderTrafficTest {
         assertThat(lines).hasSize(5);
         Process up = start(lines.get(0) + QUIETLY);
         assertThat(await(up, "serving")).endsWith("version 1");
-        String file = await(up, "topology in").replaceAll("topology in |: the router.*", "");
+        String file = await(up, "topology in").replaceAll("topology in |: to change it.*", "");
         await(up, "traffic on 4 nodes");
 
         for (int i = 1; i < lines.size(); i += 2) {
