@@ -49,7 +49,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         mixinStandardHelpOptions = true,
         scope = CommandLine.ScopeType.INHERIT,
         description = "Inspect key placement, plan topology changes, and route and reshard Redis fleets.",
-        synopsisSubcommandLabel = "VERB",
+        synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",

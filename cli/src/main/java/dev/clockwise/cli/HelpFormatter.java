@@ -1,7 +1,9 @@
 package dev.clockwise.cli;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -15,6 +17,20 @@ final class HelpFormatter {
     private static final int MAX_COLUMNS = 100;
     private static final int MIN_COLUMNS = 55; // picocli's minimum width
 
+    /** Fits the longest subcommand name, its indentation and a gap. */
+    private static final int NAME_COLUMN_WIDTH = 14;
+
+    private record CommandGroup(String heading, List<String> commands) {}
+
+    /** The sections of {@code clockwise --help}. Every subcommand must be in exactly one. */
+    private static final List<CommandGroup> GROUPS = List.of(
+            new CommandGroup("Run and monitor a router", List.of("up", "status", "hot")),
+            new CommandGroup("Inspect a placement", List.of("owner", "explain", "balance", "compare", "check")),
+            new CommandGroup("Change a topology", List.of("plan", "move", "rebalance", "topology")),
+            new CommandGroup("Verify and repair data", List.of("audit", "recover")),
+            new CommandGroup("Migrate from another system", List.of("import", "diff", "adopt", "dialects")),
+            new CommandGroup("Set up", List.of("password", "completion")));
+
     private HelpFormatter() {}
 
     /** Configures the help of a command and its subcommands for the given terminal width. */
@@ -24,6 +40,31 @@ final class HelpFormatter {
         Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(root.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpFormatter::renderFooter);
         root.setHelpSectionMap(sections);
+
+        // Unlike setHelpSectionMap, this does not apply to the subcommands.
+        Map<String, IHelpSectionRenderer> rootSections = new LinkedHashMap<>(sections);
+        rootSections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        rootSections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpFormatter::renderGroups);
+        root.getCommandSpec().usageMessage().sectionMap(rootSections);
+    }
+
+    private static String renderGroups(Help help) {
+        int summaryWidth = help.commandSpec().usageMessage().width() - NAME_COLUMN_WIDTH;
+        StringBuilder text = new StringBuilder();
+        for (CommandGroup group : GROUPS) {
+            Help.TextTable table = Help.TextTable.forColumns(
+                    help.colorScheme(),
+                    new Help.Column(NAME_COLUMN_WIDTH, 2, Help.Column.Overflow.SPAN),
+                    new Help.Column(summaryWidth, 0, Help.Column.Overflow.WRAP));
+            for (String name : group.commands()) {
+                Help command = Objects.requireNonNull(help.subcommands().get(name), name);
+                String summary = command.commandSpec().usageMessage().description()[0];
+                table.addRowValues(
+                        help.colorScheme().commandText(name), help.colorScheme().text(summary));
+            }
+            text.append('\n').append(group.heading()).append(":\n").append(table);
+        }
+        return text.toString();
     }
 
     private static String renderFooter(Help help) {

@@ -101,7 +101,7 @@ class AuditCommandTest {
                 .contains("keep them, because they are the only copies", "audit --remove");
         assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
 
-        assertThat(apply("--remove c").err()).contains("warning: node \"a\" already holds", "node \"b\"");
+        assertThat(apply("--remove c").err()).contains("warning: node \"a\" already stores", "node \"b\"");
         assertThat(count(MOVED, "old")).isEqualTo(3200);
         await().atMost(PATIENCE).until(() -> oldValues(served()) > 0);
         assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already stores");
@@ -136,7 +136,8 @@ class AuditCommandTest {
     void removePromptsAndDetectsConcurrentTopologyChange() throws IOException {
         assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
         CommandRun no = answering("no", () -> {});
-        assertThat(no.err()).containsSubsequence("3,200 stray keys are the only copy", "Delete 3,200 stray keys?");
+        assertThat(no.err())
+                .containsSubsequence("3,200 stray keys are missing from the owning node", "Delete 3,200 stray keys?");
         assertThat(no.code()).isOne();
 
         CommandRun late = answering("yes", () -> apply("--remove c"));

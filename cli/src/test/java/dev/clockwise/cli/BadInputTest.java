@@ -73,9 +73,9 @@ class BadInputTest {
                     plan --nodes a --zone a=            | clockwise plan: --zone of node "a" must not be empty: write it as a=ZONE
                     plan --nodes a --address a=         | clockwise plan: --address of node "a" must not be empty: write it as a=redis://HOST:PORT
                     plan --nodes a --address b=s3cret   | clockwise plan: --address or --replace must be ID=ADDRESS, where ID is a node in the topology
-                    plan --nodes a --address a=x --address a=y | clockwise plan: --address names node "a" twice: name it once
-                    plan --nodes a,b --weight a=2 --weight a=3 | clockwise plan: --weight names node "a" twice: name it once
-                    plan --nodes a,b --zone a=x --zone a=y | clockwise plan: --zone names node "a" twice: name it once
+                    plan --nodes a --address a=x --address a=y | clockwise plan: --address lists node "a" twice
+                    plan --nodes a,b --weight a=2 --weight a=3 | clockwise plan: --weight lists node "a" twice
+                    plan --nodes a,b --zone a=x --zone a=y | clockwise plan: --zone lists node "a" twice
                     plan --nodes a,b --add c --add c=2  | clockwise plan: --add lists node "c" twice
                     plan --nodes a,b --remove a --remove a | clockwise plan: --remove lists node "a" twice
                     plan --nodes a --add b --cold x     | clockwise plan: --cold requires --keys FILE
@@ -91,7 +91,7 @@ class BadInputTest {
                     check --nodes a --load a            | clockwise check: --load must be ID=VALUE,… (was "a")
                     check --nodes a --load a=1,c=1      | clockwise check: --load: node "c" is not in the topology
                     check --nodes a,b=0 --load a=1,b=1  | clockwise check: --load lists node "b", which is drained (weight 0): omit it
-                    check --nodes a --load a=1,a=2      | clockwise check: --load names node "a" twice: name it once
+                    check --nodes a --load a=1,a=2      | clockwise check: --load lists node "a" twice
                     check --nodes a --size c=1          | clockwise check: --size: node "c" is not in the topology
                     check --nodes a --keys missing      | clockwise check: key file missing does not exist: specify a file with one key per line
                     check --nodes a --accept one-cpy    | clockwise check: unknown finding "one-cpy" in --accept: use one of NAMES

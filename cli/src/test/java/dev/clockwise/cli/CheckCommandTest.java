@@ -244,7 +244,7 @@ class CheckCommandTest {
         Files.writeString(log, "{a}1\n{a}2\n{b}3\n");
         CommandRun run =
                 CommandRun.of("check", "-t", ExampleFiles.path("redis-cluster.yaml"), "--keys", log.toString());
-        assertThat(run.lines()).contains("Keys: 3 accesses of about 3 different keys, with 2 different hashed parts");
+        assertThat(run.lines()).contains("Keys: 3 accesses of about 3 distinct keys, with 2 distinct hashed parts");
     }
 
     /** Every finding is in the table of the document, in the order of the code, with its meaning. */

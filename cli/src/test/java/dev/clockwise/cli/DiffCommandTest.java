@@ -58,7 +58,7 @@ class DiffCommandTest {
         assertThat(differing("diff", left, right).lines())
                 .contains(
                         "cause           weights: 10.0.0.1:11211, 10.0.0.7:11211 weigh 3 on the left, 1 on the right",
-                        "                with that changed both sides are identical (exact)");
+                        "                with that changed, both sides are identical (exact)");
         String owners = owners(right);
         assertThat(differing("diff", left, "--owners", owners).lines())
                 .contains("cause           none found: no dialect produces these owners from the nodes and"
@@ -126,7 +126,7 @@ class DiffCommandTest {
                                 + " c12 is 10.0.0.12:11211 and 9 more",
                         "note: server is not set for c1 and 11 other nodes on the left, so uhashring"
                                 + " hashes the id c1, not the address 10.0.0.1:11211",
-                        "                with these changed both sides are identical (exact)")
+                        "                with these changed, both sides are identical (exact)")
                 .anyMatch(line -> line.startsWith("cause           server: c1 has none, so its id is hashed"))
                 .anyMatch(line -> line.startsWith("and             boundary: strictly-after"))
                 .anyMatch(line -> line.matches(
@@ -180,7 +180,7 @@ class DiffCommandTest {
         assertThat(differing("diff", left, "--owners", owners(python)).lines())
                 .contains(
                         "cause           dialect: uhashring on the left, pymemcache on the right",
-                        "                with that changed all 3,000 keys tried have the same node");
+                        "                with that changed, all 3,000 keys tried have the same node");
         Path few = folder.resolve("few.tsv");
         Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
         assertThat(differing("diff", left, "--owners", few.toString()).lines())

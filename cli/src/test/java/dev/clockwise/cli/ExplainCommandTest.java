@@ -16,7 +16,7 @@ class ExplainCommandTest {
                 .contains("key       \"user:42\", 7 bytes: 75 73 65 72 3a 34 32")
                 .contains("hash      xxh3_64 = 9fc1e605fa7174aa")
                 .contains("position  0x9fc1e605fa7174aa in a space of 2^64, 62.41 % of the way around")
-                .contains("rule      it belongs to the first point at or after it")
+                .contains("rule      the key belongs to the first point at or after it")
                 .contains("skipped: zone already used, so other zones come first")
                 .contains("nodes     6 active")
                 .contains("epoch 3, ring");

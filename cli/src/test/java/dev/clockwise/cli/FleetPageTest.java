@@ -288,7 +288,7 @@ class FleetPageTest extends InBrowser {
         await(".lookup", "replica");
 
         address.setFault(NetworkFault.REFUSING);
-        await(".state h1", "shop-1 is down. Replicas serve.");
+        await(".state h1", "shop-1 is down. Replicas are serving.");
         check("failover");
         address.setTarget(closed(LocalRedis.start()).port());
         address.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));

@@ -6,6 +6,7 @@ import dev.clockwise.cli.terminal.ExitCodes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -209,14 +210,29 @@ class HelpTest {
         }
     }
 
-    /** The list of verbs shows the first line of each description, which is a whole sentence. */
     @Test
-    void subcommandListHasCompleteSentences() {
-        String verbs = CommandRun.of("--help").text();
-        String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
-        assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(20)
-                .allMatch(line -> line.endsWith("."), "ends as a sentence does");
+    void everySubcommandIsInExactlyOneGroupWithAOneLineSummary() {
+        String help = CommandRun.onColumns(80, "--help").text();
+        String groups = help.substring(help.indexOf("\n\n") + 2, help.indexOf("\n\nExamples:"));
+        assertThat(groups.split("\n\n", -1))
+                .hasSizeGreaterThan(1)
+                .allMatch(group -> group.matches("[A-Z].*:(\n  [a-z]+ +[A-Z].*\\.)+"));
+
+        // The completion script is generated from the registered subcommands, independently of the groups.
+        List<String> registered = Pattern.compile("(?m)^function _picocli_clockwise_([a-z]+)\\(")
+                .matcher(CommandRun.of("completion").text())
+                .results()
+                .map(function -> function.group(1))
+                .toList();
+        assertThat(groups.lines()
+                        .filter(line -> line.startsWith(" "))
+                        .map(line -> line.strip().split(" ", 2)[0]))
+                .containsExactlyInAnyOrderElementsOf(registered);
+    }
+
+    @Test
+    void topologyHelpListsItsOwnSubcommands() {
+        assertThat(CommandRun.of("topology", "--help").text()).contains("Commands:\n  show ", "\n  rollback ");
     }
 
     @Test

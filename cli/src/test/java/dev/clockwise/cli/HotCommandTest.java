@@ -94,7 +94,7 @@ class HotCommandTest {
                 () -> CommandRun.expecting(1, hot)
                         .lines()
                         .contains("clockwise-traffic:celebrity: mostly reads; served from the near cache"));
-        assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 old values, 0 errors");
+        assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 stale values, 0 errors");
     }
 
     @Test
@@ -122,7 +122,7 @@ class HotCommandTest {
                     assertThat(client.call("INCR a\u001b\u0085\u007fb")).startsWith(":");
                     line = out.ready() ? out.readLine() : line;
                 }
-                assertThat(line).startsWith("a\\x1b\\x85\\x7fb: written often");
+                assertThat(line).startsWith("a\\x1b\\x85\\x7fb: frequent writes");
             }
         }
     }

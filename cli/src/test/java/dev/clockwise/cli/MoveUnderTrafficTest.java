@@ -39,7 +39,7 @@ class MoveUnderTrafficTest {
     /** A slow machine must not look like a router that hangs. */
     private static final String PATIENTLY = " --patience 10";
 
-    private static final String FAULTLESS = ", 0 misses, 0 old values, 0 errors";
+    private static final String FAULTLESS = ", 0 misses, 0 stale values, 0 errors";
 
     @TempDir
     private Path folder = Path.of("");
@@ -173,7 +173,7 @@ class MoveUnderTrafficTest {
             assertThat(printed.lines().map(MoveUnderTrafficTest::withoutFigures))
                     .containsSubsequence(shown.stream()
                             .skip(1)
-                            .filter(line -> !line.matches("yes|A sample.*"))
+                            .filter(line -> !line.matches("yes|Sampling.*"))
                             .map(MoveUnderTrafficTest::withoutFigures)
                             .toList());
             assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);

@@ -120,16 +120,18 @@ class OfferedNamesTest {
     }
 
     private void addHelp(String verb) {
-        String[] sections =
-                CommandRun.of((verb + " --help").strip().split(" ", -1)).text().split("\nCommands:\n", 2);
+        String help = CommandRun.of((verb + " --help").strip().split(" ", -1)).text();
+        // The top-level help lists its commands in groups, which start after the first blank line.
+        String[] sections = help.split(verb.isEmpty() ? "\n\n" : "\nCommands:\n", 2);
         matches("(?m)^ {2,6}(?:-\\w, )?(--[a-z-]+)", sections[0])
                 .forEach(flag -> names.add("flag" + verb + " " + flag));
         matches("(?m)^ {2}(-\\w)\\b", sections[0]).forEach(flag -> names.add("flag" + verb + " " + flag));
         if (sections.length == 2) {
-            matches("(?m)^ {2}([a-z]+) ", sections[1].split("\n\n", 2)[0]).forEach(each -> {
-                names.add("verb" + verb + " " + each);
-                addHelp(verb + " " + each);
-            });
+            matches("(?m)^ {2}([a-z]+) ", sections[1].split("\n\nExamples:", 2)[0])
+                    .forEach(each -> {
+                        names.add("verb" + verb + " " + each);
+                        addHelp(verb + " " + each);
+                    });
         }
     }
 

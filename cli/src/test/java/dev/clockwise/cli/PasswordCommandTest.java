@@ -76,7 +76,7 @@ class PasswordCommandTest {
             String shown = until(screen, "Password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
-            shown += until(screen, "Again: ");
+            shown += until(screen, "Confirm password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
             shown += until(screen, null);

@@ -514,7 +514,7 @@ class PlanCommandTest {
                 .contains(
                         "  the topology: rule custom-ring → tokens",
                         "  session-4 joined",
-                        "  the planner assigned 3 nodes other tokens");
+                        "  the planner assigned 3 nodes new tokens");
         CommandRun slots =
                 CommandRun.of("plan", "-t", ExampleFiles.path("sessions.yaml"), "--placement", "slot-table", "--json");
         assertThat(slots.json().get("after").get("maxOverMean").asDouble()).isBetween(1.0, 1.001);
@@ -546,7 +546,7 @@ class PlanCommandTest {
         String four = ExampleFiles.path("four-caches.yaml");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "nginx-hash")
                         .err())
-                .contains("must have order in a placement by nginx-hash");
+                .contains("must have order in a nginx-hash placement");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "redis-cluster")
                         .err())
                 .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"
@@ -569,7 +569,7 @@ class PlanCommandTest {
                 "  - { id: cccc, address: \"127.0.0.1:27103\", slots: \"10923-16383\" }");
         CommandRun run = CommandRun.of("plan", "-t", cluster, "--remove", "127.0.0.1:27103");
         assertThat(run.code()).isZero();
-        assertThat(run.lines()).contains("  cccc left", "  the planner assigned 2 nodes other slots");
+        assertThat(run.lines()).contains("  cccc left", "  the planner assigned 2 nodes new slots");
         CommandRun weight = CommandRun.of("plan", "-t", cluster, "--weight", "127.0.0.1:27101=2");
         assertThat(weight.lines()).contains("  aaaa: weight 1 → 2");
         String twice = written(

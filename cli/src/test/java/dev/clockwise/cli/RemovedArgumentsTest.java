@@ -14,12 +14,12 @@ class RemovedArgumentsTest {
             bench --size 100 --json                 | clockwise: bench was removed: run bench/run
             check --nodes a,b --routers 3           | clockwise check: --routers was removed: omit it; routers on
             check --routers=3 --nodes a,b           | clockwise check: --routers was removed: omit it; routers on
-            compare --nodes a,b --no-time           | clockwise compare: --no-time was removed: leave it out
+            compare --nodes a,b --no-time           | clockwise compare: --no-time was removed: omit it
             dialects --markdown                     | clockwise dialects: --markdown was removed: read docs/dialects.md
             plan --nodes a,b --add c --svg ring.svg | clockwise plan: --svg was removed: use --html FILE
             import - --format jedis                 | clockwise import: --format jedis was removed: write a topology
             import - --format libmemcached          | clockwise import: --format libmemcached was removed: write a
-            import - --format redis-shards          | clockwise import: --format redis-shards was removed: import what
+            import - --format redis-shards          | clockwise import: --format redis-shards was removed: import the output
             balance --nodes a,b --svg               | clockwise balance: Unknown option: '--svg'
             """)
     void removedArgumentErrorNamesItsReplacement(String command, String start) {

@@ -91,16 +91,16 @@ class SavedKeysTest {
                 assertThat(saved.err()).as(verb).isEmpty();
             }
         }
-        assertAlike(runOnFile("diff RING --owners", form.of(OWNERS)));
-        assertAlike(run("diff RING --owners -", form.of(OWNERS)));
+        assertIdentical(runOnFile("diff RING --owners", form.of(OWNERS)));
+        assertIdentical(run("diff RING --owners -", form.of(OWNERS)));
         assertThat(run("owner -t - café:0", form.of(Files.readString(folder.resolve("ring.yaml"))))
                         .lines())
                 .containsExactly(OWNERS.lines().findFirst().orElseThrow());
     }
 
-    private static void assertAlike(CommandRun diff) {
+    private static void assertIdentical(CommandRun diff) {
         assertThat(diff.err()).isEmpty();
-        assertThat(diff.text()).contains("Alike: 40 keys");
+        assertThat(diff.text()).contains("Identical: 40 keys");
         assertThat(diff.code()).isZero();
     }
 
@@ -182,7 +182,7 @@ class SavedKeysTest {
                 .isEqualTo(keys.stream()
                         .map(key -> key + "\t" + RING.owner(key).id() + "\n")
                         .collect(Collectors.joining()));
-        assertThat(run("diff RING --raw --owners -", owner.out()).text()).contains("Alike: 6 keys");
+        assertThat(run("diff RING --raw --owners -", owner.out()).text()).contains("Identical: 6 keys");
     }
 
     static Stream<String> ownersFromSpreadsheets() {
@@ -196,14 +196,14 @@ class SavedKeysTest {
     @ParameterizedTest
     @MethodSource("ownersFromSpreadsheets")
     void ownersMayComeFromASpreadsheet(String owners) {
-        assertAlike(run("diff RING --owners -", owners));
+        assertIdentical(run("diff RING --owners -", owners));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard"})
     void aHeaderRowOfOwnersIsSkippedWithAWarning(String header) {
         CommandRun diff = run("diff RING --owners -", header + "\n" + OWNERS);
-        assertThat(diff.text()).contains("Alike: 40 keys");
+        assertThat(diff.text()).contains("Identical: 40 keys");
         assertThat(diff.err()).contains("as a header row");
     }
 

@@ -46,10 +46,10 @@ class TopologyOptionsTest {
     @Test
     void rejectsInvalidOptions() {
         assertThat(refusalOf("rings"))
-                .isEqualTo("--placement must be a type or a dialect (was \"rings\"): write ring; see"
+                .isEqualTo("--placement must be a type or a dialect (was \"rings\"): try ring; see"
                         + " docs/choosing.md for the types, and clockwise dialects for the dialects");
-        assertThat(refusalOf("nginx")).contains("(was \"nginx\"): write nginx-consistent or nginx-hash; docs/");
-        assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose one; docs/");
+        assertThat(refusalOf("nginx")).contains("(was \"nginx\"): try nginx-consistent or nginx-hash; see docs/");
+        assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose a supported one; see docs/");
         assertThat(refusalOf("{ type: nginx-hash }"))
                 .isEqualTo("--placement: type of placement must be a native placement type (was nginx-hash): write"
                         + " dialect: nginx-hash");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class UpReplicatedTest {
 
-    private static final String NOTHING_LOST = " 0 misses, 0 old values, ";
+    private static final String NOTHING_LOST = " 0 misses, 0 stale values, ";
     private static final int KEYS = 100;
 
     @TempDir

@@ -213,12 +213,14 @@ public final class AuditCommand extends ReportCommand {
             terminal.printIgnoringBrokenPipe(() -> AuditText.printRemoval(report, outcome, terminal));
         }
         if (repaired.stopReason() != null) {
-            throw new CliException(repaired.stopReason() + "; "
-                    + Formatting.plural(repaired.repaired(), "key was", "keys were") + " already repaired");
+            throw new CliException(
+                    repaired.stopReason() + "; " + Formatting.plural(repaired.repaired(), "key was", "keys were")
+                            + " repaired before the command stopped");
         }
         if (outcome.stopReason() != null) {
-            throw new CliException(outcome.stopReason() + "; "
-                    + Formatting.plural(outcome.removed(), "key was", "keys were") + " already removed");
+            throw new CliException(
+                    outcome.stopReason() + "; " + Formatting.plural(outcome.removed(), "key was", "keys were")
+                            + " removed before the command stopped");
         }
         if (!report.problems().isEmpty()) {
             return ExitCodes.ERROR;

@@ -17,8 +17,8 @@ final class ApplyOptions {
 
     @Option(
             names = "--apply",
-            description = "Write the new topology to the file or store given by -t or BEFORE. Fails if it was"
-                    + " modified concurrently. Keys are not migrated; use clockwise move for that.")
+            description = "Write the new topology to the file or store given by -t or BEFORE. Fails if it was modified"
+                    + " concurrently. Keys are not migrated; use the move command for that.")
     private boolean apply;
 
     @Option(

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "topology",
         description = "Show, publish and roll back versions of a stored topology.",
-        synopsisSubcommandLabel = "VERB",
+        synopsisSubcommandLabel = "COMMAND",
         footer = {
             "  clockwise topology show -t zk://zk-1,zk-2,zk-3/cache --save next.yaml",
             "  clockwise topology apply -t zk://zk-1,zk-2,zk-3/cache next.yaml",

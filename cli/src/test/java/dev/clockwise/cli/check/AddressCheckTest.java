@@ -47,7 +47,7 @@ class AddressCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.ADDRESSES_NOT_HASHED);
         assertThat(finding.value()).isBetween(0.4, 0.9);
         assertThat(finding.description())
-                .startsWith(name + " hashes the id of 3 nodes: if clients hash the address, ")
+                .startsWith(name + " hashes the id of 3 nodes: if clients hash the address instead, ")
                 .matches(".* % of keys have a different owner \\((exact|counted)\\)");
         assertThat(finding.remedy())
                 .isEqualTo("set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the other nodes; accept"

@@ -26,7 +26,7 @@ class HeadroomCheckTest {
         }
         assertThat(finding.value()).isCloseTo(fullest, within(1e-12));
         assertThat(finding.description())
-                .startsWith("when \"a\" fails, node \"")
+                .startsWith("if \"a\" fails, node \"")
                 .endsWith("; 4 of 4 node failures were simulated");
         assertThat(finding.limit()).isEqualTo("100 %, given a current utilization of 80 % (--utilization)");
     }
@@ -53,7 +53,7 @@ class HeadroomCheckTest {
         Inputs inputs = Inputs.of(RingRule.NATIVE, stores).utilization("0.73");
         CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.description())
-                .startsWith("when \"store-c2\" fails, node ")
+                .startsWith("if \"store-c2\" fails, node ")
                 .contains(" is 104.2 % full (exact)");
         for (String store : stores) {
             assertThat(fullest(inputs.input(), store, 0.73))
@@ -82,7 +82,7 @@ class HeadroomCheckTest {
                         .findings(CHECK)
                         .get(0)
                         .description())
-                .startsWith("when \"n21\" fails")
+                .startsWith("if \"n21\" fails")
                 .endsWith("; 8 of 40 node failures were simulated");
     }
 

@@ -145,7 +145,7 @@ class WeightChecksTest {
         Inputs inputs = Inputs.of(SlotsRule.ofBits(4), "a", "b", "tiny=0.001", "small=0.01");
         CheckFinding finding = inputs.findings(VANISHING).get(0);
         assertThat(finding.value()).isZero();
-        assertThat(finding.description()).contains("gets 0.0000 %; 2 nodes have this problem");
+        assertThat(finding.description()).contains("owns 0.0000 %; 2 nodes have this problem");
         assertThat(Inputs.of(new MaglevRule(MaglevRule.NATIVE.keyHash(), 13), "a", "b", "tiny=0.001")
                         .names(VANISHING))
                 .containsExactly(FindingName.VANISHING_WEIGHT);

@@ -20,7 +20,7 @@ class UpClusterTest {
             long primary = Long.parseLong(up.awaitLine("  kill -9").replace("  kill -9 ", ""));
 
             site.startClockwise((join + " --yes").split(" ", -1)).awaitSuccess();
-            assertThat(up.awaitLine(".*traffic on 4 nodes")).contains(" 0 misses, 0 old values, 0 errors");
+            assertThat(up.awaitLine(".*traffic on 4 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
 
             try (TestClient client = new TestClient(port)) {
                 String before = client.call("DBSIZE");

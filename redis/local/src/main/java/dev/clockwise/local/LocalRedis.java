@@ -31,7 +31,10 @@ public final class LocalRedis implements AutoCloseable {
     private static final int START_TIMEOUT_SECONDS = 30;
     private static final int ERROR_LOG_LINES = 4;
 
-    /* The log reports that this very process listens, also with a password or TLS. Each line begins with the process id. */
+    /**
+     * Matches the log line that signals readiness, and captures the process id. Unlike a PING, this proves that the
+     * new process is the one listening, and it works with a password or TLS.
+     */
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
     /**

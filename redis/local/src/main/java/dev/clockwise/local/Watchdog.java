@@ -19,18 +19,18 @@ import java.util.concurrent.CompletableFuture;
  * do not run.
  */
 public final class Watchdog implements AutoCloseable {
-    /* The shell makes the folder itself, so the folder is never without a guard. It prints an empty line when it has. */
+    /** The script creates the directory itself, so that it can never leak, and then prints an empty line. */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM PIPE
             PATH=/usr/bin:/bin:$PATH
-            folder=$1
+            directory=$1
             shift
-            mkdir -m 700 "$folder" || exit
-            trap 'rm -rf "$folder"' EXIT
+            mkdir -m 700 "$directory" || exit
+            trap 'rm -rf "$directory"' EXIT
             echo
             if [ $# = 0 ]; then read -r _; exit; fi
             exec 3<&0
-            (cd "$folder" && exec "$@") 3<&- &
+            (cd "$directory" && exec "$@") 3<&- &
             program=$!
             (read -r _; kill -9 $program) <&3 &
             exec 2>/dev/null
@@ -41,7 +41,7 @@ public final class Watchdog implements AutoCloseable {
             exit $status
             """;
 
-    /* A session of its own keeps Ctrl-C from the program, which then serves until it is closed. macOS has no setsid. */
+    /** Starts a new session, so that Ctrl-C does not reach the program. Not available on macOS. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final SecureRandom RANDOM = new SecureRandom();

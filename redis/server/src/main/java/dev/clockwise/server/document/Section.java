@@ -148,7 +148,7 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
     <T> List<T> list(String name, Function<Value, T> reader) {
         Value value = fields.find(name);
         if (value != null && isNonEmptyScalar(value)) {
-            throw redactedTypeError(value, label(name), "a list", ": write it in brackets, or [] for an empty list");
+            throw redactedTypeError(value, label(name), "a list", ": write it in brackets, or [] if it is empty");
         }
         return value == null
                 ? List.of()

@@ -161,8 +161,8 @@ class AdminPageTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             add&node=%20b%20         | command | --add b --address b=redis://HOST:PORT
             add&node=$(b)&weight=2   | command | --add '$(b)=2'
-            add&node=cache%205       | problem | without blanks
-            add&node=a%3Bb           | problem | without blanks
+            add&node=cache%205       | problem | without whitespace
+            add&node=a%3Bb           | problem | without whitespace
             weight&node=a&weight=2   | command | --weight a=2
             remove&node=a            | problem | no node would own any keys
             """)

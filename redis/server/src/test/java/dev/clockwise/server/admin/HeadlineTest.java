@@ -52,7 +52,7 @@ class HeadlineTest {
                     assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
                 }
                 assertThat(headline(fleet))
-                        .contains("failing", "a refuses commands. Writes fail for 100.0 % of keys.", "OOM");
+                        .contains("failing", "a is rejecting commands. Writes fail for 100.0 % of keys.", "OOM");
             });
         }
     }
@@ -98,7 +98,7 @@ class HeadlineTest {
                     fleet.revision().then(fleet.topology().withReplicas(3))));
             soon(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
             a.signal("KILL");
-            soon(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas serve."));
+            soon(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas are serving."));
             b.signal("KILL");
             soon(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
             soon(() -> assertThat(headline(fleet))
