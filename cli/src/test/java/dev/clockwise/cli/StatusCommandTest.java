@@ -140,8 +140,8 @@ class StatusCommandTest {
             assertThat(run.err()).containsOnlyOnce("shop.yaml, which clockwise up serves");
         }
         assertThat(CommandRun.of("move", "--weight", "a=2").text()).doesNotContain("bypass the routers");
-        assertThat(CommandRun.expecting(0, "hot").text()).contains("no hot key in 1 router");
-        assertThat(CommandRun.expecting(2, "rebalance --seconds 1").err()).contains("the routers sent 0 commands");
+        assertThat(CommandRun.expecting(0, "hot").text()).contains("no hot keys on 1 router");
+        assertThat(CommandRun.expecting(2, "rebalance --seconds 1").err()).contains("the routers sent only 0 commands");
         assertThat(CommandRun.of("recover").err()).contains("shop.yaml", "replicated");
 
         LocalCluster cluster = resources.add(LocalCluster.start(1, 0, "--requirepass", "s3cret"));

@@ -83,7 +83,7 @@ class TopologyCommandTest {
             talk.call("SET stray 1");
             assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text())
                     .contains("Removed 1 key");
-            assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes answered", "No router");
+            assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes responded", "No router");
         }
     }
 

@@ -291,7 +291,8 @@ class UpCommandTest {
             assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
-                    .startsWith("clockwise up: the admin cannot listen on localhost:" + taken.getLocalPort() + " (")
+                    .startsWith(
+                            "clockwise up: the admin server cannot listen on localhost:" + taken.getLocalPort() + " (")
                     .endsWith("or choose another port, or 0 for any free one (--admin-port 0), or use --admin-port"
                             + " off; nothing was started\n")
                     .hasLineCount(1);

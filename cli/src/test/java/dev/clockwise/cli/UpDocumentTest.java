@@ -214,7 +214,7 @@ class UpDocumentTest {
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
-                    .endsWith("clockwise up: the admin cannot listen on 127.0.0.1:" + taken.getLocalPort()
+                    .endsWith("clockwise up: the admin server cannot listen on 127.0.0.1:" + taken.getLocalPort()
                             + " (Address already in use): stop the process that is using the port, or choose"
                             + " another port, or 0 for any free one (under admin in " + file
                             + "), or set admin: off; nothing was started\n");

@@ -54,7 +54,7 @@ class HeadroomCheckTest {
         CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.description())
                 .startsWith("if \"store-c2\" fails, node ")
-                .contains(" is 104.2 % full (exact)");
+                .contains(" reaches 104.2 % utilization (exact)");
         for (String store : stores) {
             assertThat(fullest(inputs.input(), store, 0.73))
                     .isLessThanOrEqualTo(Objects.requireNonNull(finding.value()) + 1e-12);
