@@ -173,7 +173,7 @@ class MoveUnderTrafficTest {
             assertThat(printed.lines().map(MoveUnderTrafficTest::withoutFigures))
                     .containsSubsequence(shown.stream()
                             .skip(1)
-                            .filter(line -> !line.matches("yes|A sample.*"))
+                            .filter(line -> !line.matches("yes|Sampling.*"))
                             .map(MoveUnderTrafficTest::withoutFigures)
                             .toList());
             assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);
