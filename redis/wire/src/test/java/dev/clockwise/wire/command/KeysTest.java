@@ -177,7 +177,8 @@ class KeysTest {
                         + " be on other nodes");
         assertThat(keys("COPY", "a", "b", "DB", "1"))
                 .containsExactly("ERR copy to another database is refused: only database 0 is supported");
-        assertThat(keys("MOVE", "a", "1")).containsExactly("ERR command 'move' is refused: there is database 0 only");
+        assertThat(keys("MOVE", "a", "1"))
+                .containsExactly("ERR command 'move' is refused: only database 0 is supported");
     }
 
     @Test
