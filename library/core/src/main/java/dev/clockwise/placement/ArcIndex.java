@@ -15,24 +15,25 @@ final class ArcIndex {
     /*
      *            0                                                                             last
      *   cells    |      a      |    b     |c|d|       b        |           a          |    c    |   starts, owners
-     *   buckets  | aa  | aa  | ab  | bb  |  ?  | db  | bb  | ba  | aa  | aa  | aa  | ac  | cc  |   5 a point
-     *   blocks   | 0               | 1               | 4               | 5               | 5   |   1 in 6 points
+     *   buckets  | aa  | aa  | ab  | bb  |  ?  | db  | bb  | ba  | aa  | aa  | aa  | ac  | cc  |   5 per point
+     *   blocks   | 0               | 1               | 4               | 5               | 5   |   1 per 6 points
      *
-     * Cells are sorted starts, and the codes of their owners; a bucket has 4 bytes, a block the number of its first cell.
+     * Cells are stored as sorted start positions and owner codes. Buckets and blocks both divide the space evenly. A
+     * bucket is a 4-byte table entry, and a block stores the index of the first cell that overlaps it.
      *
-     * A bucket is an equal part of the space. Where one cell covers it, it has that cell's owner, and where one cell
-     * ends in it and another begins, the owners of both and a cut: the place of the start, in as many parts of the
-     * bucket as there are bits left. A position's place is compared with the cut; an equal place is in the same part as
-     * the start, on one side or the other. Then, and where more than two cells meet (the question mark), the position
-     * is searched for among the starts of its block: of those cells that begin in it, and the one that goes on from
-     * before.
+     * A bucket with one owner stores that owner. A bucket with one ownership boundary stores both owners and the cut:
+     * the boundary's offset within the bucket, rounded to the remaining bits. A lookup compares the position's offset
+     * with the cut. If they are equal, or if the bucket has several boundaries (the question mark), it searches the
+     * cells that overlap the position's block.
      *
-     * So a lookup is one load from a table, most often, and exact always: bucket, place and block are computed from the
-     * upper 32 bits of the position by multiplication, which never puts a lower position after a higher one, and what
-     * they cannot distinguish is searched for.
+     * Most lookups therefore take one table load, and all are exact: bucket, offset and block are monotonic functions
+     * of the position's upper 32 bits, and every ambiguous case falls back to the search.
      *
-     *     bucket   second owner | first owner | cut       all ones for a search; places are odd, and so are cuts of two
-     *              (code bits)  | (code bits) | (rest)    owners; that of one owner is 0, which no place equals
+     *     bucket   second owner | first owner | cut
+     *              (code bits)  | (code bits) | (remaining bits)
+     *
+     * A bucket of all ones means "search". Offsets and real cuts are always odd, so the cut 0 of a single-owner bucket
+     * never equals an offset.
      */
 
     /** Up to this many cells, linear search is faster than binary search. */

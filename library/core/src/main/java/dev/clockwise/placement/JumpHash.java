@@ -10,21 +10,22 @@ package dev.clockwise.placement;
 final class JumpHash {
 
     /*
-     * A key jumps from bucket b to the whole part of n / u, where n = b + 1, u = m / 2^31 is a fraction drawn from (0,
-     * 1] by a linear congruential generator that the key seeds, and m is a whole number from 1 to 2^31; its bucket is
-     * the last one before a jump beyond the end.
+     * A key jumps from bucket b to floor(n / u), where n = b + 1, u = m / 2^31, and m is an integer from 1 to 2^31
+     * drawn from a linear congruential generator seeded with the key. The result is the last bucket before a jump past
+     * the end.
      *
-     * Guava divides doubles. That gives the whole part of n * 2^31 / m, so a division of integers does too: - u is
-     * exact, since it is m with another exponent. So only the quotient q = n * 2^31 / m is rounded, to the nearest. -
-     * If q is a whole number it is at most n * 2^31 < 2^53, so it is a double and stays as it is. - Else q lies at
-     * least 1 / m below the next whole number w <= 2^53. Rounding moves it by at most q / 2^53, and q / 2^53 = n * 2^31
-     * / (m * 2^53) < 1 / m because n < 2^22. So it stays below w; and it cannot fall below a whole number, which is a
-     * double itself. - A draw of m = 2^31 overflows there to -2^31: q is negative, and the key stays where it is. So it
-     * does here.
+     * Guava divides doubles. Integer division of n * 2^31 by m gives the same result:
+     * 1. u is exact, since it is m scaled by a power of two. Only the quotient q = n * 2^31 / m is rounded.
+     * 2. If q is an integer, it is at most n * 2^31 < 2^53, so it is represented exactly.
+     * 3. Otherwise q is at least 1 / m below the next integer. Rounding moves it by at most q / 2^53 = n * 2^31 / (m *
+     *    2^53), which is less than 1 / m because n < 2^22, so it stays below that integer. It cannot fall below the
+     *    previous integer either, which is represented exactly.
+     * 4. In Guava, m = 2^31 overflows to -2^31, so q is negative and the key stays in its bucket. This class does the
+     *    same.
      *
-     * The program in the paper multiplies n by a rounded 2^31 / m. That is rounded twice, so where m divides n * 2^31
-     * it may fall below the whole number and land one bucket lower; and it goes on to bucket n where m = 2^31. About
-     * one key in 10^8 differs with a million buckets.
+     * The code in the paper instead multiplies n by a rounded 2^31 / m. That rounds twice, so if m divides n * 2^31 it
+     * may land one bucket lower. It also continues to bucket n if m = 2^31. With a million buckets, about one key in
+     * 10^8 differs.
      */
 
     /** The maximum number of buckets, well within the 2^22 that the proof above requires. */

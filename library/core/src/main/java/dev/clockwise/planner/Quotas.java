@@ -22,9 +22,9 @@ import java.util.Map;
 final class Quotas {
 
     /*
-     * A part is rounded down, and some are raised by one. What a raise costs depends on what the node holds alone, so a
-     * zone raises its cheapest nodes, as many as its own part asks for, and those zones are raised whose next raise is
-     * cheapest.
+     * All shares are first rounded down, and then some are rounded up. The cost of rounding a node up depends only on
+     * that node's current slots. Each zone therefore rounds up its cheapest nodes until it reaches its own rounded-
+     * down share, and the remaining slots go to the zones whose next candidate is cheapest.
      */
 
     /** The effect of rounding a node's quota up instead of down, from most to least desirable. */

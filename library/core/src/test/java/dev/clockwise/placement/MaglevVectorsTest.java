@@ -45,7 +45,7 @@ class MaglevVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("orders")
     void permutationsMatchVectors(Object vector) {
         String id = Json.text(vector, "id");
         byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
@@ -61,7 +61,7 @@ class MaglevVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("tables")
     void tablesMatchVectors(Object vector) {
         Placement placement = placement(vector);
         int table = number(vector, "table");

@@ -40,7 +40,7 @@ class SlotsVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("draws")
     void drawsMatchVectors(Object vector) {
         Node node = Node.of(Json.text(vector, "id"));
         RendezvousScores scores =
@@ -56,7 +56,7 @@ class SlotsVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("logarithms")
     void logarithmsMatchVectors(Object vector) {
         assertThat(Log2.negated(word(vector, "x"))).isEqualTo(Json.member(vector, "log", Long.class));
     }
@@ -66,7 +66,7 @@ class SlotsVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("rendezvous")
     void rendezvousMatchesVectors(Object vector) {
         Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes(vector)));
         for (Object lookup : Json.list(vector, "lookups")) {
@@ -81,7 +81,7 @@ class SlotsVectorsTest {
     }
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("slots")
     void slotsMatchVectors(Object vector) {
         int bits = number(vector, "bits");
         Object capacity = ((Map<?, ?>) vector).get("capacity");

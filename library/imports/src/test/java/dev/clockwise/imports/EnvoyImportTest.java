@@ -61,7 +61,7 @@ class EnvoyImportTest {
             prefix_routes: { catch_all_route: { cluster: x, read_command_policy: { cluster: kv } } } | read_command_policy was
             cluster: kv, settings: { op_timeout: 1s, enable_redirection: true }               | enable_redirection was
             cluster: kv, settings: { op_timeout: 1s, enable_hashtagging: true }               | enable_hashtagging of this
-            route: { cluster: kv }                                                            | another filter uses
+            route: { cluster: kv }                                                            | another filter also uses
             """)
     void warnsOfSettingsTheDialectCannotExpress(String filter, String warning) {
         assertThat(Samples.warnings(behind(CLUSTER, ALL_KEYS, filter)))

@@ -15,23 +15,23 @@ class TrueCausesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
-            upstream u { hash $uri consistent; server kv.test resolve; }          ¦ it is one node here, and nginx goes round
+            upstream u { hash $uri consistent; server kv.test resolve; }          ¦ nginx uses round robin across all DNS addresses
             upstream u { hash $uri; server kv.test; }                             ¦ counts it once for each
             upstream u { hash $uri consistent; server ${HOST}:80; }               ¦ if it is a placeholder
             p:~  servers:~  - "{{host}}:6379:1"                                   ¦ if it is a placeholder
             p:~  servers:~  - 192.0.2.1:6379:1 oneroot@lb:/etc#                   ¦ if it is a placeholder
-            global:~  worker_processes: 2~pools:~  p:~    servers:~    - kv:1:1   ¦ the form of a fork
+            global:~  worker_processes: 2~pools:~  p:~    servers:~    - kv:1:1   ¦ indicates a fork
             backend b~ balance uri~ server a _kv._tcp.test resolvers dns          ¦ come from an SRV record
-            backend b~ balance uri~ server a 192.0.2.1:80 weight\u200b 9          ¦ a character beyond ASCII
-            name: c~lb_policy: MAGLEV~maglev_lb_config\u200b: {}~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ a character beyond ASCII
-            name: my_redis~lb_policy: MAGLEV~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ seems to be Redis
+            backend b~ balance uri~ server a 192.0.2.1:80 weight\u200b 9          ¦ a non-ASCII character
+            name: c~lb_policy: MAGLEV~maglev_lb_config\u200b: {}~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ a non-ASCII character
+            name: my_redis~lb_policy: MAGLEV~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ looks like Redis
             p:~  servers:~  - 192.0.2.1:6379:1 s\u200b                             ¦ an invisible character or a typographic quote
             upstream u { hash $uri consistent; server “192.0.2.1:80”; }           ¦ an invisible character or a typographic quote
             backend b~ balance uri~ server a 192.0.2.1:80 check~weight 2          ¦ the rest of a wrapped line
             backend b~ balance uri~ server a 192.0.2.1:80 weight 2~0              ¦ the rest of a wrapped line
-            {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ no route is here
+            {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ the file has no route
             {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
-            {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ another hash, salt, weights
+            {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ a different hash, salt, weights
             """)
     void riskyConfigurationGivesSpecificWarning(String text, String warning) {
         Pool pool = Samples.pool(text.replace('~', '\n'));
@@ -42,14 +42,14 @@ class TrueCausesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
             upstream u { hash $uri consistent; server kv.test service=kv resolve; } ¦ come from the SRV records of "kv.test"
-            upstream u { hash $uri; include kv.conf; }               ¦ no servers here, and the file that include names
-            upstream u { include hash.conf; server 192.0.2.1; }      ¦ no hash here, and the file that include names
-            upstream u { hash $uri; jdomain kv.test; }               ¦ jdomain is not read: it may be of a third-party module
-            upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ balancer_by_lua_block is not read
+            upstream u { hash $uri; include kv.conf; }               ¦ no servers in this file, and the file referenced by include
+            upstream u { include hash.conf; server 192.0.2.1; }      ¦ no hash in this file, and the file referenced by include
+            upstream u { hash $uri; jdomain kv.test; }               ¦ jdomain is not imported: it may belong to a third-party module
+            upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ balancer_by_lua_block is not imported
             upstream u { sticky cookie s; server 192.0.2.1; }        ¦ sticky binds sessions
-            upstream u { consistent_hash $uri; server 192.0.2.1; }   ¦ is of Tengine or a third-party module
-            http {~  include conf.d/*.conf;~}                        ¦ import what nginx -T prints
-            Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1  ¦ nodetool status, which has no tokens: import what nodetool ring
+            upstream u { consistent_hash $uri; server 192.0.2.1; }   ¦ belongs to Tengine or a third-party module
+            http {~  include conf.d/*.conf;~}                        ¦ import the output of nginx -T
+            Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1  ¦ nodetool status, which has no tokens: import the output of nodetool ring
             TokenRange:~  TokenRange(start_token:1, end_token:2)     ¦ nodetool describering
             Gossip active          : true                            ¦ nodetool info
             /192.0.2.1~  STATUS:18:NORMAL,-5                         ¦ nodetool without the ring
@@ -57,27 +57,27 @@ class TrueCausesTest {
             Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5           ¦ lacks the header
             in conf on main~upstream u { hash $uri; server 192.0.2.1; } ¦ t:1:1: a statement must end with ; or { (was upstream in line 2
             num_tokens: 16                                           ¦ is cassandra.yaml
-            cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import what redis-cli cluster nodes
+            cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import the output of redis-cli cluster nodes
             1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789" ¦ CLUSTER SLOTS
             slots~0~id~0123456789012345678901234567890123456789~replication-offset ¦ CLUSTER SHARDS
             M: 0123456789012345678901234567890123456789 192.0.2.1:7000 ¦ redis-cli --cluster
             redis_version:7.2.4                                      ¦ output of INFO
             port 7000~cluster-enabled yes                            ¦ is redis.conf
-            redis> cluster nodes~(error) NOAUTH Authentication required. ¦ an error reply of Redis
+            redis> cluster nodes~(error) NOAUTH Authentication required. ¦ a Redis error reply
             ~# pxname,svname,qcur                                    ¦ show stat
             1~# be_id be_name srv_id                                 ¦ show servers state
-            frontend web~ bind :80                                   ¦ HAProxy without servers
-            backend b~ balance uri~ server a 192.0.2.1:80~\u200bserver b 192.0.2.2:80 ¦ t:4:1: a keyword must be of ASCII
+            frontend web~ bind :80                                   ¦ HAProxy configuration without servers
+            backend b~ balance uri~ server a 192.0.2.1:80~\u200bserver b 192.0.2.2:80 ¦ t:4:1: a keyword must be made of ASCII
             backend b~ balance uri~{% for h in hosts %}~ server a 192.0.2.1:80 ¦ t:3:1: this is a template
-            kv::192.0.2.1:80::health_flags::healthy                  ¦ /clusters of Envoy
+            kv::192.0.2.1:80::health_flags::healthy                  ¦ /clusters page of Envoy
             dynamic_resources: { cds_config: { ads: {} } }           ¦ the clusters come from cds_config
             cluster_name: kv~endpoints: [ { lb_endpoints: [] } ]     ¦ endpoints for EDS
             clusters: [ { name: a, lb_policy: MAGLEV, hosts: [] } ]  ¦ version 2 of the API
             clusters: [ { name: a, lb_policy: CLUSTER_PROVIDED, cluster_type: { name: envoy.clusters.redis } } ] ¦ it is a Redis Cluster
-            {"service":"nutcracker", "source":"lb"}                  ¦ statistics of twemproxy
+            {"service":"nutcracker", "source":"lb"}                  ¦ twemproxy statistics
             p:~  dyn_listen: 0.0.0.0:8101~  servers:~  - kv:1:1      ¦ this is Dynomite
-            image: x~proxy:~  config:~    p:~      servers:~      - kv:1:1 ¦ below "proxy.config"
-            {"pools": "@import(pools.json)"}                         ¦ macros are not expanded
+            image: x~proxy:~  config:~    p:~      servers:~      - kv:1:1 ¦ under "proxy.config"
+            {"pools": "@import(pools.json)"}                         ¦ macros are not supported
             {"pools": {"p": {"servers": "@import(p.json)"}}}         ¦ come from a macro
             apiVersion: v1~kind: Service                             ¦ has no ConfigMap with data
             apiVersion: v1~kind: Secret~data: { a.yml: cDo= }        ¦ none of its entries has a known format (a.yml)

@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class TopologyFeed implements AutoCloseable {
 
     /*
-     * A listener's progress is the state that it saw last. Whoever changes the state raises `pending`; the one who
-     * raised it from zero notifies all listeners whatever they have not heard, until `pending` has not moved meanwhile. So
-     * reporting needs no lock and no queue, and a change made by a listener is informed by the loop that called it.
+     * Each subscriber records the last state that it received. Every call to tell() increments `pending`, and the
+     * caller that raised it from zero keeps notifying subscribers until `pending` stops changing. Notification
+     * therefore needs no lock or queue, and a change made by a listener is delivered by the loop that called that
+     * listener.
      */
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyFeed.class);

@@ -200,7 +200,7 @@ public final class FaultProxy implements AutoCloseable {
     private void stopListening() throws IOException {
         if (listener != null) {
             listener.close();
-            /* A channel lets go of its port when the selector has forgotten it. */
+            /* The port is released only after the selector deregisters the channel. */
             selector.selectNow();
             listener = null;
         }

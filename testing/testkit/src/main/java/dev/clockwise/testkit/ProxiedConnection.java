@@ -247,13 +247,13 @@ final class ProxiedConnection {
                 target.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException alreadyClosed) {
-            /* Then it needs none. */
+            /* A closed channel needs no reset. */
         }
         for (SocketChannel side : new SocketChannel[] {client, target}) {
             try {
                 side.close();
             } catch (IOException alreadyClosed) {
-                /* As it should be. */
+                /* The channel is already closed. */
             }
         }
     }

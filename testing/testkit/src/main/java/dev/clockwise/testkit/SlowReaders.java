@@ -34,7 +34,7 @@ public final class SlowReaders implements AutoCloseable {
             for (int i = 0; i < count; i++) {
                 SocketChannel client = SocketChannel.open();
                 readers.clients.add(client);
-                /* Small, so that what is not read stays with the server. */
+                /* A small receive buffer forces the server to buffer the unread replies. */
                 client.setOption(StandardSocketOptions.SO_RCVBUF, 16 << 10);
                 client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 client.configureBlocking(false);

@@ -65,7 +65,7 @@ class RedisServerTest {
     @Test
     void unexpectedReplyTypeThrows() throws Exception {
         try (RedisServer server = RedisServer.start()) {
-            assertError(server, "the reply is \"-ERR unknown command ", "NOSUCH");
+            assertError(server, "expected a reply that starts with : but got \"-ERR unknown command ", "NOSUCH");
             assertError(server, "expected a reply that starts with : but got \"$-1\"", "GET", "absent");
             try (TestClient connection = server.connect()) {
                 connection.send("GET", "absent");

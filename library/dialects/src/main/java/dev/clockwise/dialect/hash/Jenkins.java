@@ -38,8 +38,8 @@ final class Jenkins {
     /** The function {@code hashlittle} of lookup3.c. */
     static int lookup3(byte[] bytes, int offset, int length, int seed) {
         /*
-         * The reference's steps change a, b and c in turn by one pattern. Here the pattern stays and the three values
-         * move on: six steps of a block bring each back to its place.
+         * The reference code applies the same step to a, b and c in rotation. This version keeps the step fixed and
+         * rotates the three values instead; after the six steps of a block, each is back in its original variable.
          */
         int a = 0xdeadbeef + length + seed;
         int b = a;

@@ -103,8 +103,9 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     }
 
     /*
-     * A read cannot settle a lost write: the write may still be on its way. So it is sent again with the same stamp. At
-     * most one copy can succeed, and after any answer no copy can succeed later.
+     * If a write's response is lost, a read cannot determine its outcome, because the write may still be in flight.
+     * The write is therefore resent with the same stamp. At most one attempt can succeed, and once any response
+     * arrives, no attempt can succeed later.
      */
     @Override
     public boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {

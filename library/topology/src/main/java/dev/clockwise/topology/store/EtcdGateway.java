@@ -123,7 +123,10 @@ final class EtcdGateway {
         return request.build();
     }
 
-    /* etcd 3.4 ends an error with HTTP trailers. The JDK ignores them, but with assertions on it loses the answer. */
+    /*
+     * etcd 3.4 sends HTTP trailers after an error. The JDK ignores them, but drops the response if assertions are
+     * enabled.
+     */
     private EtcdResponse send(HttpRequest request) throws IOException, InterruptedException {
         // HttpRequest's own timeout covers only the headers. Waiting on the future covers the body too.
         Future<HttpResponse<String>> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());

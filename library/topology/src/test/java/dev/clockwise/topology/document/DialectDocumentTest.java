@@ -173,7 +173,7 @@ class DialectDocumentTest {
             dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
             dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
             dialect: envoy-ring-hash, maximumRingSize: 9000000 | id: a | 3:57: maximumRingSize must be at most 8388608 (was 9000000): lower it
-            dialect: kafka | id: a | 6:5: node "a" must have order in a kafka placement (it has none): set it to the number of the partition; nothing was built
+            dialect: kafka | id: a | 6:5: node "a" must have order in a kafka placement (it has none): set it to the partition number; nothing was built
             dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes as the other system lists them; nothing was built
             dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which a placement of dialect kafka does not use (has "b"): remove it
             type: ring | id: a, order: 0 | 6:21: node "a" must not have order, which a placement of type ring does not use (has "0"): remove it
@@ -192,7 +192,7 @@ class DialectDocumentTest {
             dialect: guava | id: a, order: 1 | 6:21: order of node "a" must be from 0 to 0, because guava numbers its 1 nodes without gaps (was 1): renumber the nodes; nothing was built
             dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in a kafka placement, where every numbered node owns keys (was 0): remove the node and renumber the later ones; nothing was built
             dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the other system's maximum (was 257): scale all weights down; nothing was built
-            dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, as its points are made from it (was "a:80"): give it that; nothing was built
+            dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, because its points are derived from it (was "a:80"): add it; nothing was built
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
             """)
     void invalidDialectDocumentGivesOneLineError(String placement, String node, String message) {
@@ -225,18 +225,18 @@ class DialectDocumentTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             twemproxy-modula | id: a | id: b, weight: 1.5 | 7:22: weight of node "b" must be a whole number
-            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have order in a placement by nginx-hash
+            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have order in a nginx-hash placement
             nginx-hash | id: a, order: 0 | id: b, order: -1 | 7:21: order of node "b" must be an integer from 0
-            kafka | id: a, order: 0 | id: b, order: 2 | 7:21: order of node "b" must be from 0 to 1, as kafka numbers its 2 without gaps (was 2)
+            kafka | id: a, order: 0 | id: b, order: 2 | 7:21: order of node "b" must be from 0 to 1, because kafka numbers its 2 nodes without gaps (was 2)
             haproxy-map | id: a, order: 0 | id: b, weight: 300, order: 1 | 7:22: weight of node "b" must be at most 256
             haproxy-consistent | id: a, order: 0 | id: b, serverId: x | 7:24: serverId of node "b" must be an integer from 1
-            haproxy-consistent | id: a, serverId: 7 | id: b, serverId: 7 | 7:24: serverId of node "b" must be its own
-            cassandra-murmur3 | id: a, tokens: "5" | id: b, tokens: "5" | 7:22: token 5 must belong to one node (was named by "a" and "b")
+            haproxy-consistent | id: a, serverId: 7 | id: b, serverId: 7 | 7:24: serverId of node "b" must be unique
+            cassandra-murmur3 | id: a, tokens: "5" | id: b, tokens: "5" | 7:22: token 5 must belong to one node (was listed by "a" and "b")
             cassandra-random | id: a, tokens: "1,5" | id: b, tokens: "5,7" | 7:22: token 5 must belong to one node
             hazelcast | id: a, slots: "5" | id: b, slots: "5" | 7:21: slot 5 must belong to one node
             envoy-ring-hash | id: a | id: b, localityWeight: x | 7:30: localityWeight of node "b" must be a whole number
             envoy-ring-hash | id: a, locality: x, localityWeight: 1 | id: b | 7:5: node "b" must have a locality
-            nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" must weigh 0
+            nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" must have weight 0
             """)
     void invalidNodeIsReportedAtItsLine(String dialect, String first, String second, String message) {
         DocumentException refusal = catchThrowableOfType(

@@ -90,7 +90,7 @@ class RangesTest {
     void refusesOverlap(String text, String overlap) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse(text))
-                .withMessage("slots must be distinct (" + overlap + "): name it once");
+                .withMessage("slots must be distinct (" + overlap + "): list it once");
     }
 
     @Test

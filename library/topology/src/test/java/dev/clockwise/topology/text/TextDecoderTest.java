@@ -93,7 +93,7 @@ class TextDecoderTest {
         assertRefused(Arrays.copyOf(packed, packed.length / 2), "gzip data is corrupt or truncated");
         assertRefused(Arrays.copyOf(packed, 5), "gzip data is corrupt or truncated");
         assertRefused(SavedForm.gzip(packed), "twice with gzip");
-        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.of(TEXT), 21), "begins as UTF-16LE");
+        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.of(TEXT), 21), "starts as UTF-16LE");
         assertRefused("PK\003\004 sheet".getBytes(ISO_8859_1), "zip archive or a spreadsheet");
         assertRefused(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0}, "zstd");
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameTable<T> {
 
-    /* Open addressing; at most half of the places are taken, so that a probe ends. */
+    /* Open addressing. At most half of the slots are used, so every probe terminates. */
     private final byte[][] names;
     private final Object[] values;
     private final int maxNameLength;

@@ -9,8 +9,10 @@ import java.util.Locale;
 /** Finds line terminators in incrementally arriving data, without rescanning earlier bytes. Not thread-safe. */
 final class LineScanner {
 
-    /* What is decided of a line depends on its bytes alone and never on how many of them arrived at once: the first
-     * carriage return or line feed among the bytes that may be in a line decides, or that there is none. */
+    /*
+     * The result depends only on a line's bytes, never on how they were fragmented: it is determined by the first CR
+     * or LF within the length limit, or by the absence of one.
+     */
 
     /** CR LF as returned by {@code getShortLE}. */
     static final int CR_LF = '\r' | '\n' << 8;

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyReader {
 
     /*
-     * One counter finds the end: how many values the frame still lacks. Each value takes one away. An aggregate adds
-     * its elements. An attribute adds its keys and values, but is no value itself.
+     * A single counter finds the end of a frame: the number of values still pending. Each value decrements it, and an
+     * aggregate adds its elements. An attribute adds its keys and values but does not count as a value itself.
      *
      *               |1   +ttl   :3600   *2   $1 a   :1
-     *    lacking  1    3      2       1    2      1    0
+     *    pending  1    3      2       1    2      1    0
      */
 
     private static final int NONE = -1;

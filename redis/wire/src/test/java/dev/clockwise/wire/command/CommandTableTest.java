@@ -264,7 +264,7 @@ class CommandTableTest {
         CommandSpec spec = find(both, "foo.set", "k");
         assertThat(spec).isNotNull();
         assertThat(spec.refusalError())
-                .isEqualTo("ERR command 'foo.set' is refused: nodes 'a' and 'b' say differently where its keys are");
+                .isEqualTo("ERR command 'foo.set' is refused: nodes 'a' and 'b' disagree about where its keys are");
         assertThat(both.learn(list(command("foo.set", "write", 1, spec(1))), "c"))
                 .isSameAs(both);
         assertThat(both.learnedCount()).isEqualTo(1);
