@@ -130,8 +130,8 @@ class MalformedDocumentsTest {
         int length = 1 << 20;
         assertThat(refused("[".repeat(length)))
                 .endsWith("may be nested at most 3 levels deep (exceeded here): flatten it");
-        assertThat(refused("{\"clockwise\":".repeat(length))).contains("deeper");
-        assertThat(refused("- ".repeat(length))).contains("deeper");
+        assertThat(refused("{\"clockwise\":".repeat(length))).contains("levels deep");
+        assertThat(refused("- ".repeat(length))).contains("levels deep");
         assertThat(refused("a: ".repeat(length))).contains("unknown field \"a\"");
         assertThat(refused("clockwise: 1\nepoch: " + "9".repeat(length))).contains("epoch must be an integer");
         assertThat(refused("{\"clockwise\": 1, \"epoch\": " + "9".repeat(length) + "}"))
