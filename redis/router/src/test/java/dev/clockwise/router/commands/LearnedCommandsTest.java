@@ -100,7 +100,7 @@ class LearnedCommandsTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
                 TestClient client = fleet.talk()) {
             assertThat(asks(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
-                    .endsWith("say differently where its keys are\r\n");
+                    .endsWith("disagree about where its keys are\r\n");
         }
     }
 

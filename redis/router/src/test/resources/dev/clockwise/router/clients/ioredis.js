@@ -74,7 +74,7 @@ async function waiting(redis, second) {
 }
 
 async function errors(redis) {
-  await assert.rejects(redis.rename(one, other), /^ReplyError: CROSSNODE keys of 'rename' live at several nodes/);
+  await assert.rejects(redis.rename(one, other), /^ReplyError: CROSSNODE keys of 'rename' are on different nodes/);
   await redis.set('s', 'text');
   await assert.rejects(redis.incr('s'), /^ReplyError: ERR value is not an integer/);
   await assert.rejects(redis.multi().set(one, 1).set(other, 1).exec(), /EXECABORT/);
