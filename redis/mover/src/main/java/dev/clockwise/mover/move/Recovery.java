@@ -54,7 +54,23 @@ final class Recovery {
     }
 
     RecoveryLoss assessLoss() {
-        return plan(job.publisher().read()).loss();
+        return planLatest().loss();
+    }
+
+    /** Plans from the latest revision. Starts over if a router publishes meanwhile, because its fence rejects the older one. */
+    private Plan planLatest() {
+        Revision current = job.publisher().read();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return plan(current);
+            } catch (MoveException e) {
+                Revision latest = job.publisher().read();
+                if (latest.version() == current.version() || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                current = latest;
+            }
+        }
     }
 
     private Plan plan(Revision current) {
@@ -137,7 +153,7 @@ final class Recovery {
     void run(RecoveryLoss accepted) {
         for (int tries = 1; ; tries++) {
             try {
-                Plan plan = plan(job.publisher().read());
+                Plan plan = planLatest();
                 if (plan.loss().affected() > accepted.affected() || plan.loss().gone() > accepted.gone()) {
                     throw new MoveException("the data loss is now greater than what was accepted");
                 }

@@ -12,6 +12,14 @@ import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,5 +118,34 @@ class RecoveryTest {
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.assertPlaced(KEYS, "v");
         }
+    }
+
+    @Test
+    void lossIsAssessedAgainIfANodeIsFencedRightAfterTheTopologyWasRead() throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
+                TopologySource source = TopologySource.open(fleet.router.file())) {
+            Revision outdated = source.current();
+            Revision latest = outdated.thenMembers(outdated.replication().orElseThrow());
+            source.propose(outdated.version(), latest, "test").toCompletableFuture().join();
+            try (TestClient node = new TestClient(fleet.server("a").port())) {
+                String runId = InfoReply.parse(node.call("INFO server")).runId().orElseThrow();
+                ReplicatedFleet.ask(node, "SET", Fence.KEY, Fence.encode(latest.version(), runId));
+            }
+
+            try (Mover mover = Mover.open(withFirstRead(source, outdated), MoveOptions.of("test"))) {
+                assertThat(mover.assessLoss().isNothingToDo()).isTrue();
+            }
+        }
+    }
+
+    /** Returns a source whose first {@code read} returns the given revision. */
+    private static TopologySource withFirstRead(TopologySource source, Revision revision) {
+        AtomicBoolean first = new AtomicBoolean(true);
+        return (TopologySource) Proxy.newProxyInstance(
+                TopologySource.class.getClassLoader(),
+                new Class<?>[] {TopologySource.class},
+                (proxy, method, arguments) -> method.getName().equals("read") && first.getAndSet(false)
+                        ? CompletableFuture.completedFuture(revision)
+                        : method.invoke(source, arguments));
     }
 }
