@@ -267,7 +267,7 @@ class MoveCommandTest {
         assertThat(run(0, "move --cancel").text()).startsWith("No move is in progress.");
         assertThat(run(0, "topology history").text())
                 .contains("the move was cancelled")
-                .doesNotContain("alike");
+                .doesNotContain("identical");
         assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
                         .text())
                 .contains("Moved 100 keys");

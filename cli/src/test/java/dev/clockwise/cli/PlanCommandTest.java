@@ -223,7 +223,7 @@ class PlanCommandTest {
         assertThat(run.json().get("needless").get("share").asDouble()).isCloseTo(0.0620, within(0.0001));
         assertThat(Files.readString(page))
                 .contains(run.err().lines().toList().get(1), "the planner assigned")
-                .doesNotContain("does not promise");
+                .doesNotContain("does not guarantee minimal movement");
     }
 
     /** The map of two documents, which a hand may have made: what moves is reported, and that points did it. */

@@ -154,7 +154,7 @@ class ReplicatedDocumentTest {
                         "b is out-of-sync since version 6, needs hinted handoff");
         assertThat(run(0, "topology history").text())
                 .contains("failover: b is out-of-sync")
-                .doesNotContain("alike");
+                .doesNotContain("identical");
         assertThat(run(0, "topology history --json")
                         .json()
                         .at("/versions/1/replication/members/1/state")

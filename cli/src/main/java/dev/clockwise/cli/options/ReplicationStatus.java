@@ -94,7 +94,7 @@ public final class ReplicationStatus {
         String state = member.state().word() + (member.isJoining() ? ", not in sync" : "") + " since version "
                 + member.since();
         if (member.state() == Member.State.PROMOTING) {
-            return state + ", resyncing";
+            return state + ", resync complete";
         }
         return state
                 + switch (member.missing()) {

@@ -61,8 +61,7 @@ import picocli.CommandLine.Spec;
             "  clockwise plan -t examples/tokens.yaml --add cache-5 --save next.yaml",
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
-            "Exits with 1 if keys would move between unchanged nodes or no node would own keys; such a"
-                    + " plan is applied only with --force. With --apply, exit code 0 means that the new topology is stored."
+            "Exits with 1 if keys would move between unchanged nodes or no node would own keys; the former is applied only with --force, and the latter never. With --apply, exit code 0 means that the new topology is stored."
         })
 public final class PlanCommand extends ReportCommand {
 

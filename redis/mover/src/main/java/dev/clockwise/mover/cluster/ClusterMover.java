@@ -222,7 +222,7 @@ public final class ClusterMover {
             transfer(transfers.get(0), snapshot);
         } else if (!snapshot.disagreeing().isEmpty()) {
             throw MoveException.retryable(
-                    Formatting.list(snapshot.disagreeing(), 3) + " have not seen the new slot owners yet");
+                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeing(), 3));
         } else if (!leaving.isEmpty()) {
             noticeOnce(leaving.get(0) + " leaves the cluster");
             membership.leave(leaving.get(0), snapshot);

@@ -74,7 +74,7 @@ final class MoveWaiter {
 
     void failIfStopped() {
         if (isStopped()) {
-            throw new MoveException("the move was stopped");
+            throw new MoveException("the operation was stopped");
         }
     }
 

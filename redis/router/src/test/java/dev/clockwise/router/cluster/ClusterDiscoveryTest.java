@@ -130,7 +130,7 @@ class ClusterDiscoveryTest {
         signal("STOP", cluster.primaries().subList(1, 3));
         LocalRedis foreign = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(foreign);
-        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
         assertThat(ask(foreign, "DBSIZE")).isEqualTo(":0\r\n");
     }
 
@@ -175,7 +175,7 @@ class ClusterDiscoveryTest {
         cluster.primaries().get(0).close();
         LocalRedis foreign =
                 resources.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
-        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
         assertThat(ask(foreign, "DBSIZE")).isEqualTo(":100\r\n");
     }
 
