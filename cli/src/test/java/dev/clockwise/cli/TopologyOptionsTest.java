@@ -46,8 +46,9 @@ class TopologyOptionsTest {
     @Test
     void rejectsInvalidOptions() {
         assertThat(refusalOf("rings"))
-                .isEqualTo("--placement must be a type or a dialect (was \"rings\"): try ring; see"
-                        + " docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
+                .isEqualTo(
+                        "--placement must be a type or a dialect (was \"rings\"): try ring; see"
+                                + " docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
         assertThat(refusalOf("nginx")).contains("(was \"nginx\"): try nginx-consistent or nginx-hash; see docs/");
         assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose a supported one; see docs/");
         assertThat(refusalOf("{ type: nginx-hash }"))

@@ -7,23 +7,23 @@ import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
-import dev.clockwise.topology.document.Member;
-import dev.clockwise.mover.move.MoveOptions;
-import dev.clockwise.router.fence.Fence;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.lang.reflect.Proxy;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,7 +126,9 @@ class RecoveryTest {
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             Revision outdated = source.current();
             Revision latest = outdated.thenMembers(outdated.replication().orElseThrow());
-            source.propose(outdated.version(), latest, "test").toCompletableFuture().join();
+            source.propose(outdated.version(), latest, "test")
+                    .toCompletableFuture()
+                    .join();
             try (TestClient node = new TestClient(fleet.server("a").port())) {
                 String runId = InfoReply.parse(node.call("INFO server")).runId().orElseThrow();
                 ReplicatedFleet.ask(node, "SET", Fence.KEY, Fence.encode(latest.version(), runId));
