@@ -40,11 +40,11 @@ final class BenchmarkResults {
      * JMH run settings.
      *
      * @param forks the number of JVMs per benchmark
-     * @param warmups the number of warmup iterations
+     * @param warmupIterations the number of warmup iterations
      * @param iterations the number of measured iterations
-     * @param millis the minimum duration of each iteration
+     * @param iterationMillis the minimum duration of each iteration
      */
-    record RunSettings(int forks, int warmups, int iterations, int millis) {}
+    record RunSettings(int forks, int warmupIterations, int iterations, int iterationMillis) {}
 
     /** Creates an empty set of results. JMH's output goes to {@code log}. */
     BenchmarkResults(PrintStream log) {
@@ -63,10 +63,10 @@ final class BenchmarkResults {
                 .include(pattern)
                 .param(parameter, values.stream().map(String::valueOf).toArray(String[]::new))
                 .forks(settings.forks)
-                .warmupIterations(settings.warmups)
-                .warmupTime(TimeValue.milliseconds(settings.millis))
+                .warmupIterations(settings.warmupIterations)
+                .warmupTime(TimeValue.milliseconds(settings.iterationMillis))
                 .measurementIterations(settings.iterations)
-                .measurementTime(TimeValue.milliseconds(settings.millis))
+                .measurementTime(TimeValue.milliseconds(settings.iterationMillis))
                 .timeUnit(TimeUnit.NANOSECONDS)
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true);
@@ -79,12 +79,12 @@ final class BenchmarkResults {
             for (String name : result.getParams().getParamsKeys()) {
                 key.append(' ').append(result.getParams().getParam(name));
             }
-            resultsByKey.put(key.toString(), best(result));
+            resultsByKey.put(key.toString(), bestIteration(result));
         }
     }
 
     @SuppressWarnings("rawtypes") // JMH's API uses raw types
-    private static Result best(RunResult run) {
+    private static Result bestIteration(RunResult run) {
         double nanos = Double.MAX_VALUE;
         double bytes = Double.MAX_VALUE;
         for (BenchmarkResult fork : run.getBenchmarkResults()) {
@@ -100,7 +100,12 @@ final class BenchmarkResults {
         return new Result(nanos, bytes);
     }
 
-    /** Returns the result for a benchmark, given as Class.method, and its parameter values sorted by parameter name. */
+    /**
+     * Returns the stored result of a benchmark, if it was run.
+     *
+     * @param benchmark the benchmark name, as {@code Class.method}
+     * @param parameters the values of its JMH parameters, in alphabetical order of the parameter names
+     */
     Optional<Result> find(String benchmark, Object... parameters) {
         StringBuilder key = new StringBuilder(benchmark);
         for (Object parameter : parameters) {

@@ -1,7 +1,7 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.bench.contender.Contender;
-import dev.clockwise.bench.contender.Contenders;
+import dev.clockwise.bench.contender.ContenderType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -26,27 +26,27 @@ public class BytesLookupBenchmark extends LookupState {
         "GUAVA",
         "RENDEZVOUS"
     })
-    public Contenders contender = Contenders.RING;
+    public ContenderType contender = ContenderType.RING;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
-    private Contender placement;
+    private Contender implementation;
 
-    private final byte[][] keys = Arrays.stream(Keys.texts(KEYS))
+    private final byte[][] keys = Arrays.stream(Keys.randomStrings(KEY_COUNT))
             .map(text -> text.getBytes(StandardCharsets.UTF_8))
             .toArray(byte[][]::new);
 
     /** Builds the implementation under test. */
     @Setup
     public void setUp() {
-        placement = contender.of(nodes);
+        implementation = contender.create(nodes);
     }
 
     /** Looks up every key once. */
     @Benchmark
-    @OperationsPerInvocation(KEYS)
-    public void owner(Blackhole owners) {
+    @OperationsPerInvocation(KEY_COUNT)
+    public void owner(Blackhole blackhole) {
         for (byte[] key : keys) {
-            owners.consume(placement.owner(key));
+            blackhole.consume(implementation.owner(key));
         }
     }
 }

@@ -30,16 +30,16 @@ public class ChangeBenchmark {
 
     private Topology topology = Topology.of();
     private Placement before = Placement.of(topology);
-    private Placement grown = before;
-    private Placement other = before;
+    private Placement withExtraNode = before;
+    private Placement withExtraPoints = before;
 
     /** Builds a base ring, a ring with one more node, and a ring with one more point per node. */
     @Setup
     public void setUp() {
         topology = Topology.of(RingRule.NATIVE, BenchmarkNodes.numbered(nodes));
         before = Placement.of(topology);
-        grown = before.plus(Node.of("joiner"));
-        other = Placement.of(topology.withRule(RingRule.ofPoints(161)));
+        withExtraNode = before.plus(Node.of("joiner"));
+        withExtraPoints = Placement.of(topology.withRule(RingRule.ofPoints(161)));
     }
 
     /**
@@ -53,13 +53,13 @@ public class ChangeBenchmark {
     }
 
     /**
-     * Computes the exact movement, including flows and arcs, when one node is added.
+     * Computes the exact key movement when one node is added, broken down by node pair and by ring arc.
      *
      * @return the share of keys moved
      */
     @Benchmark
-    public Share movementOfJoin() {
-        return Movement.between(before, grown).moved();
+    public Share movementOnAddNode() {
+        return Movement.between(before, withExtraNode).moved();
     }
 
     /**
@@ -68,8 +68,8 @@ public class ChangeBenchmark {
      * @return the share of keys moved
      */
     @Benchmark
-    public Share movementOfRule() {
-        return Movement.between(before, other).moved();
+    public Share movementOnRuleChange() {
+        return Movement.between(before, withExtraPoints).moved();
     }
 
     /**
@@ -78,8 +78,8 @@ public class ChangeBenchmark {
      * @return the replica movement
      */
     @Benchmark
-    public CopyMovement copiesOfJoin() {
-        return Movement.between(before, grown).copies(3);
+    public CopyMovement replicaMovementOnAddNode() {
+        return Movement.between(before, withExtraNode).copies(3);
     }
 
     /**

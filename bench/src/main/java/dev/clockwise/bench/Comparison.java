@@ -2,8 +2,8 @@ package dev.clockwise.bench;
 
 import dev.clockwise.bench.BenchmarkResults.Result;
 import dev.clockwise.bench.BenchmarkResults.RunSettings;
-import dev.clockwise.bench.contender.Contenders;
-import dev.clockwise.bench.structure.Structures;
+import dev.clockwise.bench.contender.ContenderType;
+import dev.clockwise.bench.structure.StructureType;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -16,31 +16,32 @@ import java.util.Optional;
 import org.openjdk.jmh.runner.RunnerException;
 
 /**
- * Benchmarks Clockwise against other libraries and prints one table. Run it with {@code bench/run}. Add {@code --full}
- * for all sizes and data structures, or {@code --smoke} to check only that the benchmarks work.
+ * Benchmarks Clockwise against other libraries and prints a Markdown table for each node count. {@code bench/run}
+ * measures 1,000 nodes. Add {@code --full} for four node counts and an extra table of ring data structures, or
+ * {@code --smoke} to check only that the benchmarks work.
  */
 public final class Comparison {
 
-    private static final List<Integer> ALL_NODES = List.of(10, 100, 1000, 10_000);
-    private static final List<Integer> ALL_POINTS = List.of(1600, 16_000, 160_000, 1_600_000);
+    private static final List<Integer> ALL_NODE_COUNTS = List.of(10, 100, 1000, 10_000);
+    private static final List<Integer> ALL_POINT_COUNTS = List.of(1600, 16_000, 160_000, 1_600_000);
 
-    private static final String TEXT = "TextLookupBenchmark.owner";
-    private static final String BYTES = "BytesLookupBenchmark.owner";
-    private static final String HASH = "HashLookupBenchmark.owner";
-    private static final String HASH_LATENCY = "HashLookupBenchmark.ownerInTurn";
-    private static final String ARRAY_BY_HASH = "ListBenchmark.intoOfHash";
-    private static final String ARRAY_BY_TEXT = "ListBenchmark.intoOfText";
-    private static final String LIST_BY_TEXT = "ListBenchmark.listOfText";
+    private static final String STRING_LOOKUP = "TextLookupBenchmark.owner";
+    private static final String BYTES_LOOKUP = "BytesLookupBenchmark.owner";
+    private static final String HASH_LOOKUP = "HashLookupBenchmark.owner";
+    private static final String HASH_LATENCY = "HashLookupBenchmark.ownerLatency";
+    private static final String ARRAY_BY_HASH = "ListBenchmark.fillArrayByHash";
+    private static final String ARRAY_BY_STRING = "ListBenchmark.fillArrayByString";
+    private static final String LIST_BY_STRING = "ListBenchmark.listByString";
     private static final String BUILD = "MembershipBenchmark.build";
     private static final String JOIN = "MembershipBenchmark.join";
     private static final String LEAVE = "MembershipBenchmark.leave";
-    private static final String STRUCTURE = "StructureBenchmark.owner";
-    private static final String STRUCTURE_LATENCY = "StructureBenchmark.ownerInTurn";
+    private static final String STRUCTURE_LOOKUP = "StructureBenchmark.owner";
+    private static final String STRUCTURE_LATENCY = "StructureBenchmark.ownerLatency";
 
     private static final int NANOS_PER_MICRO = 1000;
     private static final int NANOS_PER_MILLI = 1_000_000;
 
-    private static final String NONE = "–";
+    private static final String EMPTY_CELL = "–";
 
     private final Profile profile;
     private final BenchmarkResults results;
@@ -50,19 +51,29 @@ public final class Comparison {
     private enum Profile {
         SMOKE(List.of(100), List.of(1600), new RunSettings(1, 1, 1, 20), new RunSettings(1, 1, 1, 20), 100_000),
         SHORT(List.of(1000), List.of(), new RunSettings(1, 8, 14, 50), new RunSettings(1, 25, 8, 100), 1_000_000),
-        FULL(ALL_NODES, ALL_POINTS, new RunSettings(3, 20, 30, 100), new RunSettings(2, 15, 15, 100), 4_000_000);
+        FULL(
+                ALL_NODE_COUNTS,
+                ALL_POINT_COUNTS,
+                new RunSettings(3, 20, 30, 100),
+                new RunSettings(2, 15, 15, 100),
+                4_000_000);
 
-        private final List<Integer> nodes;
-        private final List<Integer> points;
-        private final RunSettings lookups;
-        private final RunSettings changes;
+        private final List<Integer> nodeCounts;
+        private final List<Integer> pointCounts;
+        private final RunSettings lookupSettings;
+        private final RunSettings membershipSettings;
         private final int maxKeys;
 
-        Profile(List<Integer> nodes, List<Integer> points, RunSettings lookups, RunSettings changes, int maxKeys) {
-            this.nodes = nodes;
-            this.points = points;
-            this.lookups = lookups;
-            this.changes = changes;
+        Profile(
+                List<Integer> nodeCounts,
+                List<Integer> pointCounts,
+                RunSettings lookupSettings,
+                RunSettings membershipSettings,
+                int maxKeys) {
+            this.nodeCounts = nodeCounts;
+            this.pointCounts = pointCounts;
+            this.lookupSettings = lookupSettings;
+            this.membershipSettings = membershipSettings;
             this.maxKeys = maxKeys;
         }
     }
@@ -79,78 +90,78 @@ public final class Comparison {
         Profile profile = arguments.length < 2
                 ? Profile.SHORT
                 : Profile.valueOf(arguments[1].replace("--", "").toUpperCase(Locale.ROOT));
-        Path file = Path.of(arguments[0]);
-        try (PrintStream log = new PrintStream(Files.newOutputStream(file), true, StandardCharsets.UTF_8)) {
+        Path logFile = Path.of(arguments[0]);
+        try (PrintStream log = new PrintStream(Files.newOutputStream(logFile), true, StandardCharsets.UTF_8)) {
             new Comparison(profile, new BenchmarkResults(log)).run();
         }
     }
 
     private void run() throws RunnerException {
-        run(
-                profile.lookups,
+        runBenchmarks(
+                profile.lookupSettings,
                 "nodes",
-                profile.nodes,
-                TEXT,
-                BYTES,
-                HASH,
+                profile.nodeCounts,
+                STRING_LOOKUP,
+                BYTES_LOOKUP,
+                HASH_LOOKUP,
                 HASH_LATENCY,
                 ARRAY_BY_HASH,
-                ARRAY_BY_TEXT,
-                LIST_BY_TEXT);
-        run(profile.changes, "nodes", profile.nodes, BUILD, JOIN, LEAVE);
-        profile.nodes.forEach(this::print);
-        if (!profile.points.isEmpty()) {
-            run(profile.lookups, "points", profile.points, STRUCTURE, STRUCTURE_LATENCY);
+                ARRAY_BY_STRING,
+                LIST_BY_STRING);
+        runBenchmarks(profile.membershipSettings, "nodes", profile.nodeCounts, BUILD, JOIN, LEAVE);
+        profile.nodeCounts.forEach(this::printComparisonTable);
+        if (!profile.pointCounts.isEmpty()) {
+            runBenchmarks(profile.lookupSettings, "points", profile.pointCounts, STRUCTURE_LOOKUP, STRUCTURE_LATENCY);
             printStructures();
         }
     }
 
-    private void run(RunSettings effort, String parameter, List<Integer> values, String... benchmarks)
+    private void runBenchmarks(RunSettings settings, String parameter, List<Integer> values, String... benchmarks)
             throws RunnerException {
         for (String benchmark : benchmarks) {
             System.err.println(benchmark);
-            results.run("\\." + benchmark.replace(".", "\\.") + "$", effort, parameter, values);
+            results.run("\\." + benchmark.replace(".", "\\.") + "$", settings, parameter, values);
         }
     }
 
-    private void print(int nodes) {
-        System.err.println("keys, movement and memory of " + nodes + " nodes");
-        String[] keys = Keys.texts((int) Math.min(profile.maxKeys, 4000L * nodes));
+    private void printComparisonTable(int nodes) {
+        System.err.println("measuring balance, key movement and memory with " + nodes + " nodes");
+        String[] keys = Keys.randomStrings((int) Math.min(profile.maxKeys, 4000L * nodes));
         MarkdownTable table = new MarkdownTable(List.of(
                 String.format(Locale.ROOT, "%,d nodes", nodes),
-                "String, ns",
-                "byte[], ns",
-                "long, ns",
-                "long in turn, ns",
-                "B a String",
-                "3 of long, ns",
-                "3 of String, ns",
-                "list of 3, ns",
-                "build, ms",
-                "join, µs",
-                "leave, µs",
-                "B a point",
-                "KiB",
+                "String key (ns)",
+                "byte[] key (ns)",
+                "hash (ns)",
+                "hash latency (ns)",
+                "bytes allocated per String lookup",
+                "3 owners by hash (ns)",
+                "3 owners by String (ns)",
+                "3 owners as List (ns)",
+                "build (ms)",
+                "add node (µs)",
+                "remove node (µs)",
+                "bytes per point",
+                "memory (KiB)",
                 "max/mean",
-                "exact",
-                "moved/least",
-                "needless"));
-        for (Contenders contender : Contenders.values()) {
+                "exact max/mean",
+                "moved/ideal",
+                "moved between existing nodes"));
+        for (ContenderType contender : ContenderType.values()) {
             List<String> cells = new ArrayList<>();
             cells.add(contender.title());
-            for (String benchmark : List.of(TEXT, BYTES, HASH, HASH_LATENCY)) {
-                cells.add(cell(benchmark, 1, contender, nodes));
+            for (String benchmark : List.of(STRING_LOOKUP, BYTES_LOOKUP, HASH_LOOKUP, HASH_LATENCY)) {
+                cells.add(timingCell(benchmark, 1, contender, nodes));
             }
-            cells.add(results.find(TEXT, contender, nodes)
+            cells.add(results.find(STRING_LOOKUP, contender, nodes)
                     .map(result -> String.format(Locale.ROOT, "%.0f", result.bytes()))
-                    .orElse(NONE));
-            addLists(cells, contender, false, nodes);
-            cells.add(cell(BUILD, NANOS_PER_MILLI, contender, nodes));
-            cells.add(cell(JOIN, NANOS_PER_MICRO, contender, nodes));
-            cells.add(cell(LEAVE, NANOS_PER_MICRO, contender, nodes));
-            addQuality(cells, Quality.of(contender, nodes, keys));
+                    .orElse(EMPTY_CELL));
+            addPreferenceListCells(cells, contender, false, nodes);
+            cells.add(timingCell(BUILD, NANOS_PER_MILLI, contender, nodes));
+            cells.add(timingCell(JOIN, NANOS_PER_MICRO, contender, nodes));
+            cells.add(timingCell(LEAVE, NANOS_PER_MICRO, contender, nodes));
+            addQualityCells(cells, Quality.measure(contender, nodes, keys));
             table.add(cells);
-            if (results.find(LIST_BY_TEXT, contender, true, nodes).isPresent()) {
+            if (results.find(LIST_BY_STRING, contender, true, nodes).isPresent()) {
                 table.add(precomputedListsRow(contender, nodes));
             }
         }
@@ -158,71 +169,75 @@ public final class Comparison {
         System.out.print(table);
         System.out.printf(
                 Locale.ROOT,
-                "%nIn parentheses: time relative to Clockwise's ring and to Clockwise's slots. max/mean"
-                        + " is counted%nover %,d keys: perfectly even nodes would show %.2f.%n",
+                "%nValues in parentheses are times relative to Clockwise's ring and to Clockwise's"
+                        + " slots.%nmax/mean is measured with %,d keys; sampling noise alone would give %.2f.%n",
                 keys.length,
-                Quality.maxOverMeanByChance(nodes, keys.length));
+                Quality.maxOverMeanFromNoise(nodes, keys.length));
     }
 
     /** Returns a row with only the preference list timings, for a placement with precomputed lists. */
-    private List<String> precomputedListsRow(Contenders contender, int nodes) {
+    private List<String> precomputedListsRow(ContenderType contender, int nodes) {
         List<String> cells = new ArrayList<>();
-        cells.add(contender.title() + ", lists kept");
+        cells.add(contender.title() + ", precomputed lists");
         cells.addAll(List.of("", "", "", "", ""));
-        addLists(cells, contender, true, nodes);
+        addPreferenceListCells(cells, contender, true, nodes);
         cells.addAll(List.of("", "", "", "", "", "", "", "", ""));
         return cells;
     }
 
-    private void addLists(List<String> cells, Contenders contender, boolean precomputed, int nodes) {
-        for (String benchmark : List.of(ARRAY_BY_HASH, ARRAY_BY_TEXT, LIST_BY_TEXT)) {
+    private void addPreferenceListCells(List<String> cells, ContenderType contender, boolean precomputed, int nodes) {
+        for (String benchmark : List.of(ARRAY_BY_HASH, ARRAY_BY_STRING, LIST_BY_STRING)) {
             cells.add(results.find(benchmark, contender, precomputed, nodes)
-                    .map(result ->
-                            BenchmarkResults.format(result.nanos()) + (result.bytes() < 1 ? "" : allocated(result)))
-                    .orElse(NONE));
+                    .map(result -> BenchmarkResults.format(result.nanos())
+                            + (result.bytes() < 1 ? "" : formatAllocation(result)))
+                    .orElse(EMPTY_CELL));
         }
     }
 
-    private static String allocated(Result result) {
+    private static String formatAllocation(Result result) {
         return String.format(Locale.ROOT, ", %.0f B", result.bytes());
     }
 
-    private String cell(String benchmark, int unit, Contenders contender, int nodes) {
+    private String timingCell(String benchmark, int nanosPerUnit, ContenderType contender, int nodes) {
         return results.find(benchmark, contender, nodes)
-                .map(result -> BenchmarkResults.format(result.nanos() / unit) + " ("
-                        + ratio(result, results.find(benchmark, Contenders.RING, nodes)) + "; "
-                        + ratio(result, results.find(benchmark, Contenders.SLOTS, nodes)) + ")")
-                .orElse(NONE);
+                .map(result -> BenchmarkResults.format(result.nanos() / nanosPerUnit) + " ("
+                        + formatRatio(result, results.find(benchmark, ContenderType.RING, nodes)) + "; "
+                        + formatRatio(result, results.find(benchmark, ContenderType.SLOTS, nodes)) + ")")
+                .orElse(EMPTY_CELL);
     }
 
-    private static String ratio(Result result, Optional<Result> other) {
-        return other.map(baseline -> BenchmarkResults.format(result.nanos() / baseline.nanos()))
-                .orElse(NONE);
+    private static String formatRatio(Result result, Optional<Result> baselineResult) {
+        return baselineResult
+                .map(baseline -> BenchmarkResults.format(result.nanos() / baseline.nanos()))
+                .orElse(EMPTY_CELL);
     }
 
-    private static void addQuality(List<String> cells, Quality quality) {
-        cells.add(quality.points() == 0 ? NONE : BenchmarkResults.format((double) quality.bytes() / quality.points()));
-        cells.add(BenchmarkResults.format(quality.bytes() / 1024.0));
+    private static void addQualityCells(List<String> cells, Quality quality) {
+        cells.add(
+                quality.points() == 0
+                        ? EMPTY_CELL
+                        : BenchmarkResults.format((double) quality.memoryBytes() / quality.points()));
+        cells.add(BenchmarkResults.format(quality.memoryBytes() / 1024.0));
         cells.add(String.format(Locale.ROOT, "%.3f", quality.maxOverMean()));
         cells.add(
                 quality.exactMaxOverMean().isPresent()
                         ? String.format(
                                 Locale.ROOT, "%.3f", quality.exactMaxOverMean().getAsDouble())
-                        : NONE);
+                        : EMPTY_CELL);
         cells.add(String.format(Locale.ROOT, "%.2f", quality.movedOverIdeal()));
-        cells.add(String.format(Locale.ROOT, "%.3f %%", 100 * quality.needless()));
+        cells.add(String.format(Locale.ROOT, "%.3f %%", 100 * quality.needlessMovement()));
     }
 
     private void printStructures() {
         List<String> headings = new ArrayList<>();
         headings.add("points");
-        profile.points.forEach(points -> headings.add(String.format(Locale.ROOT, "%,d, ns", points)));
+        profile.pointCounts.forEach(points -> headings.add(String.format(Locale.ROOT, "%,d points (ns)", points)));
         MarkdownTable table = new MarkdownTable(headings);
-        for (Structures structure : Structures.values()) {
+        for (StructureType structure : StructureType.values()) {
             List<String> cells = new ArrayList<>();
             cells.add(structure.title());
-            for (int points : profile.points) {
-                cells.add(structureCell(STRUCTURE, points, structure) + " / "
+            for (int points : profile.pointCounts) {
+                cells.add(structureCell(STRUCTURE_LOOKUP, points, structure) + " / "
                         + structureCell(STRUCTURE_LATENCY, points, structure));
             }
             table.add(cells);
@@ -230,13 +245,14 @@ public final class Comparison {
         System.out.println();
         System.out.print(table);
         System.out.println();
-        System.out.println("Independent lookups (throughput) / dependent lookups (latency).");
+        System.out.println(
+                "Each cell shows the time of an independent lookup (throughput) / of a dependent lookup (latency).");
     }
 
-    private String structureCell(String benchmark, int points, Structures structure) {
+    private String structureCell(String benchmark, int points, StructureType structure) {
         return results.find(benchmark, points, structure)
                 .map(result -> BenchmarkResults.format(result.nanos()) + " ("
-                        + ratio(result, results.find(benchmark, points, Structures.CLOCKWISE)) + ")")
-                .orElse(NONE);
+                        + formatRatio(result, results.find(benchmark, points, StructureType.CLOCKWISE)) + ")")
+                .orElse(EMPTY_CELL);
     }
 }

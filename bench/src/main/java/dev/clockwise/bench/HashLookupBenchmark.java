@@ -1,7 +1,7 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.bench.contender.Contender;
-import dev.clockwise.bench.contender.Contenders;
+import dev.clockwise.bench.contender.ContenderType;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
@@ -25,36 +25,36 @@ public class HashLookupBenchmark extends LookupState {
         "GUAVA",
         "RENDEZVOUS"
     })
-    public Contenders contender = Contenders.RING;
+    public ContenderType contender = ContenderType.RING;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
-    private Contender placement;
+    private Contender implementation;
 
     private final HashSequence hashes = new HashSequence();
 
     /** Builds the implementation under test. */
     @Setup
     public void setUp() {
-        placement = contender.of(nodes);
+        implementation = contender.create(nodes);
     }
 
     /** Measures throughput with independent lookups. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
-    public void owner(Blackhole owners) {
+    public void owner(Blackhole blackhole) {
         for (long hash : hashes.precomputed()) {
-            owners.consume(placement.ownerOfHash(hash));
+            blackhole.consume(implementation.ownerOfHash(hash));
         }
     }
 
     /** Measures latency: each lookup depends on the result of the previous one. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
-    public void ownerInTurn(Blackhole owners) {
+    public void ownerLatency(Blackhole blackhole) {
         for (int i = 0; i < HashSequence.COUNT; i++) {
-            Object owner = placement.ownerOfHash(hashes.nextDependent());
+            Object owner = implementation.ownerOfHash(hashes.nextDependent());
             hashes.advance(owner);
-            owners.consume(owner);
+            blackhole.consume(owner);
         }
     }
 }

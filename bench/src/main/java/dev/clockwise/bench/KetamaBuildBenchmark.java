@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 public class KetamaBuildBenchmark {
 
-    private static final int LABELS = 40;
+    private static final int LABELS_PER_SERVER = 40;
 
     /** The number of servers. */
     @Param({"1000"})
@@ -43,7 +43,7 @@ public class KetamaBuildBenchmark {
                 Dialects.named("libmemcached-ketama-weighted").orElseThrow().rule(),
                 servers.stream().map(Node::of).toList());
         labels = servers.stream()
-                .flatMap(server -> IntStream.range(0, LABELS).mapToObj(i -> server + "-" + i))
+                .flatMap(server -> IntStream.range(0, LABELS_PER_SERVER).mapToObj(i -> server + "-" + i))
                 .map(label -> label.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new);
     }
@@ -56,7 +56,7 @@ public class KetamaBuildBenchmark {
 
     /** Computes the same MD5 digests without building a ring. */
     @Benchmark
-    public int digestsAlone() {
+    public int digestsOnly() {
         int sum = 0;
         for (byte[] label : labels) {
             sum += HashFunction.MD5.digest(label, 0, label.length)[0];

@@ -9,7 +9,7 @@ final class Keys {
     private Keys() {}
 
     /** Returns {@code count} keys of 16 characters each. */
-    static String[] texts(int count) {
+    static String[] randomStrings(int count) {
         SplittableRandom random = new SplittableRandom(1);
         String[] keys = new String[count];
         for (int i = 0; i < count; i++) {

@@ -3,7 +3,7 @@ package dev.clockwise.bench;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.bench.contender.ClockwiseContender;
-import dev.clockwise.bench.contender.Contenders;
+import dev.clockwise.bench.contender.ContenderType;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
@@ -17,52 +17,52 @@ public class ListBenchmark extends LookupState {
 
     /** The placement under test. The other libraries do not support preference lists. */
     @Param({"RING", "SLOTS"})
-    public Contenders contender = Contenders.RING;
+    public ContenderType contender = ContenderType.RING;
 
     /** Whether the preference lists are precomputed. */
     @Param({"false", "true"})
-    public boolean kept;
+    public boolean listsPrecomputed;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Placement placement;
 
-    private final String[] texts = Keys.texts(KEYS);
+    private final String[] keys = Keys.randomStrings(KEY_COUNT);
     private final HashSequence hashes = new HashSequence();
     private final Node[] owners = new Node[COPIES];
 
     /** Builds the placement under test. */
     @Setup
     public void setUp() {
-        Placement base = ((ClockwiseContender) contender.of(nodes)).placement();
-        placement = kept ? base.withLists(COPIES) : base;
+        Placement base = ((ClockwiseContender) contender.create(nodes)).placement();
+        placement = listsPrecomputed ? base.withLists(COPIES) : base;
     }
 
     /** Looks up precomputed hashes, filling a reusable array. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
-    public void intoOfHash(Blackhole lists) {
+    public void fillArrayByHash(Blackhole blackhole) {
         for (long hash : hashes.precomputed()) {
             placement.ownersAt(hash, owners);
-            lists.consume(owners[COPIES - 1]);
+            blackhole.consume(owners[COPIES - 1]);
         }
     }
 
     /** Looks up 16-character keys, filling a reusable array. */
     @Benchmark
-    @OperationsPerInvocation(KEYS)
-    public void intoOfText(Blackhole lists) {
-        for (String key : texts) {
+    @OperationsPerInvocation(KEY_COUNT)
+    public void fillArrayByString(Blackhole blackhole) {
+        for (String key : keys) {
             placement.owners(key, owners);
-            lists.consume(owners[COPIES - 1]);
+            blackhole.consume(owners[COPIES - 1]);
         }
     }
 
     /** Looks up 16-character keys, returning a list. */
     @Benchmark
-    @OperationsPerInvocation(KEYS)
-    public void listOfText(Blackhole lists) {
-        for (String key : texts) {
-            lists.consume(placement.owners(key, COPIES));
+    @OperationsPerInvocation(KEY_COUNT)
+    public void listByString(Blackhole blackhole) {
+        for (String key : keys) {
+            blackhole.consume(placement.owners(key, COPIES));
         }
     }
 }

@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class LoadBenchmark {
 
-    private static final int KEYS = 1 << 14;
+    private static final int POSITION_COUNT = 1 << 14;
 
     /** The average number of outstanding acquisitions per node. */
     private static final int MEAN_LOAD = 64;
@@ -39,35 +39,38 @@ public class LoadBenchmark {
     @Param({"ring", "modulo"})
     public String placement = "";
 
-    private final long[] positions = new long[KEYS];
-    private Node[] held = new Node[0];
-    private Placement owners = Placement.of(Topology.of());
-    private BoundedLoad looseBound = BoundedLoad.of(owners, "1");
+    private final long[] positions = new long[POSITION_COUNT];
+    private Node[] acquiredNodes = new Node[0];
+    private Placement basePlacement = Placement.of(Topology.of());
+    private BoundedLoad looseBound = BoundedLoad.of(basePlacement, "1");
     private BoundedLoad tightBound = looseBound;
-    private int next;
-    private int oldest;
+    private int positionIndex;
+    private int oldestIndex;
 
-    /** Builds the placement, preloads it to the mean load, and generates the positions. */
+    /**
+     * Builds the placement, generates random hash positions, and acquires nodes until the mean load is
+     * {@code MEAN_LOAD}.
+     */
     @Setup
     public void setUp() {
         var rule = placement.equals("ring") ? RingRule.NATIVE : ModuloRule.NATIVE;
-        owners = Placement.of(Topology.of(rule, BenchmarkNodes.numbered(nodes)));
+        basePlacement = Placement.of(Topology.of(rule, BenchmarkNodes.numbered(nodes)));
         SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < KEYS; i++) {
+        for (int i = 0; i < POSITION_COUNT; i++) {
             positions[i] = random.nextLong();
         }
-        looseBound = BoundedLoad.of(owners, "4");
-        tightBound = BoundedLoad.of(owners, "1.25");
-        held = new Node[nodes * MEAN_LOAD];
-        for (int i = 0; i < held.length; i++) {
+        looseBound = BoundedLoad.of(basePlacement, "4");
+        tightBound = BoundedLoad.of(basePlacement, "1.25");
+        acquiredNodes = new Node[nodes * MEAN_LOAD];
+        for (int i = 0; i < acquiredNodes.length; i++) {
             looseBound.acquireAt(random.nextLong());
-            held[i] = tightBound.acquireAt(random.nextLong());
+            acquiredNodes[i] = tightBound.acquireAt(random.nextLong());
         }
     }
 
     private long nextPosition() {
-        next = (next + 1) & (KEYS - 1);
-        return positions[next];
+        positionIndex = (positionIndex + 1) & (POSITION_COUNT - 1);
+        return positions[positionIndex];
     }
 
     /**
@@ -77,7 +80,7 @@ public class LoadBenchmark {
      */
     @Benchmark
     public Node owner() {
-        return owners.ownerAt(nextPosition());
+        return basePlacement.ownerAt(nextPosition());
     }
 
     /**
@@ -99,11 +102,11 @@ public class LoadBenchmark {
      * @return the node
      */
     @Benchmark
-    public Node replaceAtQuarter() {
-        oldest = oldest + 1 == held.length ? 0 : oldest + 1;
-        tightBound.release(held[oldest]);
+    public Node reacquireWithTightBound() {
+        oldestIndex = oldestIndex + 1 == acquiredNodes.length ? 0 : oldestIndex + 1;
+        tightBound.release(acquiredNodes[oldestIndex]);
         Node node = tightBound.acquireAt(nextPosition());
-        held[oldest] = node;
+        acquiredNodes[oldestIndex] = node;
         return node;
     }
 }

@@ -9,8 +9,8 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Shared state for lookup benchmarks. Each invocation loops over all keys, because JMH's overhead per invocation is as
- * large as some lookups.
+ * Shared state for lookup benchmarks. Each invocation loops over all keys, because JMH's overhead per invocation can
+ * exceed the time of a single lookup.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 public abstract class LookupState {
 
     /** The number of distinct keys; a power of two. */
-    static final int KEYS = 1 << 14;
+    static final int KEY_COUNT = 1 << 14;
 
     /** The number of nodes. */
     @Param({"10", "100", "1000", "10000"})

@@ -1,7 +1,7 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.bench.contender.Contender;
-import dev.clockwise.bench.contender.Contenders;
+import dev.clockwise.bench.contender.ContenderType;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -37,21 +37,21 @@ public class MembershipBenchmark {
         "SORTED_ARRAY",
         "JUMP_BACK_ANCHOR"
     })
-    public Contenders contender = Contenders.RING;
+    public ContenderType contender = ContenderType.RING;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
-    private Contender placement;
+    private Contender implementation;
 
     /** Builds the implementation under test. */
     @Setup
     public void setUp() {
-        placement = contender.of(nodes);
+        implementation = contender.create(nodes);
     }
 
     /** Reverts an in-place change, outside the measured time. */
     @TearDown(Level.Invocation)
     public void undo() {
-        placement.undo();
+        implementation.undo();
     }
 
     /**
@@ -61,7 +61,7 @@ public class MembershipBenchmark {
      */
     @Benchmark
     public Contender build() {
-        return placement.rebuild();
+        return implementation.rebuild();
     }
 
     /**
@@ -71,7 +71,7 @@ public class MembershipBenchmark {
      */
     @Benchmark
     public Contender join() {
-        return placement.addNode();
+        return implementation.addNode();
     }
 
     /**
@@ -81,6 +81,6 @@ public class MembershipBenchmark {
      */
     @Benchmark
     public Contender leave() {
-        return placement.removeNode();
+        return implementation.removeNode();
     }
 }

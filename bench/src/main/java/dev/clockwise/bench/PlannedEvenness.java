@@ -17,28 +17,30 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Prints how balanced the token planner keeps a ring through random changes:
+ * Measures how well the token planner keeps a ring balanced during random topology changes:
  * {@code bench/run planned [SEEDS] [CHANGES] [NODES…]}.
  *
- * <p>For each seed, a ring is grown node by node and then subjected to random additions, removals, weight changes and
- * drains, staying within 20 % of its size. One in eight changes is a batch. Each value is shown as mean / 95th
- * percentile / worst. "moved/least" compares the movement with the minimum needed to stay within the balance tolerance.
+ * <p>For each seed, a ring is grown node by node. Nodes are then added, removed, reweighted and drained at random, with
+ * the node count kept within 20 % of its starting value. One in eight changes may affect several nodes. Each value is
+ * shown as mean / 95th percentile / worst. "moved/minimum" compares the key movement with the minimum needed to stay
+ * within the balance tolerance.
  *
- * <p>The replica rows use three copies, equal weights, and either three zones or none. "loss" is the max/mean after the
- * worst single node failure.
+ * <p>The replica rows use three copies, equal weights, and either three zones or none.
  */
 public final class PlannedEvenness {
 
     private static final int COPIES = 3;
 
-    /** Only this many nodes are added one at a time; any before them are planned in a single step. */
-    private static final int GROWN_ONE_BY_ONE = 100;
+    /**
+     * Maximum number of nodes to add one at a time. A larger ring starts with its other nodes planned in a single step.
+     */
+    private static final int MAX_INCREMENTAL_NODES = 100;
 
     private static final Share TOLERANCE = Share.of(2, 100);
     private static final Share ONE = Share.of(1, 1);
 
     private final int nodes;
-    private final int changes;
+    private final int changeCount;
     private final Series maxOverMean = new Series();
     private final Series tokensPerNode = new Series();
     private final Series maxWeightedTokens = new Series();
@@ -46,9 +48,9 @@ public final class PlannedEvenness {
     private final Series movedOverMinimum = new Series();
     private final Series planMillis = new Series();
 
-    private PlannedEvenness(int nodes, int changes) {
+    private PlannedEvenness(int nodes, int changeCount) {
         this.nodes = nodes;
-        this.changes = changes;
+        this.changeCount = changeCount;
     }
 
     /**
@@ -67,35 +69,35 @@ public final class PlannedEvenness {
             PlannedEvenness growth = new PlannedEvenness(size, 0);
             PlannedEvenness churn = new PlannedEvenness(size, changes);
             for (int seed = 0; seed < seeds; seed++) {
-                churn.churn(seed, growth.grow(seed));
+                churn.applyRandomChanges(seed, growth.grow(seed));
             }
             growth.print("growth");
             churn.print("churn");
             for (int zones : new int[] {0, 3}) {
-                printCopies(seeds, size, changes, zones);
+                printReplicaBalance(seeds, size, changes, zones);
             }
         }
     }
 
     private Topology grow(int seed) {
-        int first = Math.max(0, nodes - GROWN_ONE_BY_ONE);
+        int initialCount = Math.max(0, nodes - MAX_INCREMENTAL_NODES);
         Topology topology = Topology.of(RingRule.TOKENS, List.of());
-        if (first > 0) {
-            List<Node> initialNodes = IntStream.range(0, first)
+        if (initialCount > 0) {
+            List<Node> initialNodes = IntStream.range(0, initialCount)
                     .mapToObj(i -> Node.of("s" + seed + "-n" + i))
                     .toList();
             topology = planAndMeasure(topology, Topology.of(RingRule.TOKENS, initialNodes));
         }
-        for (int i = first; i < nodes; i++) {
+        for (int i = initialCount; i < nodes; i++) {
             topology = planAndMeasure(topology, topology.plus(Node.of("s" + seed + "-n" + i)));
         }
         return topology;
     }
 
-    private void churn(int seed, Topology start) {
+    private void applyRandomChanges(int seed, Topology start) {
         SplittableRandom random = new SplittableRandom(seed);
         Topology topology = start;
-        for (int change = 0; change < changes; change++) {
+        for (int change = 0; change < changeCount; change++) {
             Topology target = topology;
             int batchSize = random.nextInt(8) == 0 ? 1 + random.nextInt(Math.max(2, nodes / 20)) : 1;
             for (int i = 0; i < batchSize; i++) {
@@ -105,14 +107,14 @@ public final class PlannedEvenness {
         }
     }
 
-    private Topology applyRandomChange(Topology topology, SplittableRandom random, String joiner) {
-        int kind = topology.nodes().size() <= nodes - nodes / 5
+    private Topology applyRandomChange(Topology topology, SplittableRandom random, String newNodeId) {
+        int changeType = topology.nodes().size() <= nodes - nodes / 5
                 ? 0
                 : topology.nodes().size() >= nodes + nodes / 5 ? 1 : random.nextInt(4);
         Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
         int weight = 1 + random.nextInt(4);
-        return switch (kind) {
-            case 0 -> topology.plus(Node.of(joiner).withWeight(weight));
+        return switch (changeType) {
+            case 0 -> topology.plus(Node.of(newNodeId).withWeight(weight));
             case 1 -> topology.minus(randomNode.id());
             case 2 -> topology.with(randomNode.withWeight(weight));
             default -> topology.with(randomNode.withWeight(randomNode.isActive() ? 0 : weight));
@@ -123,17 +125,17 @@ public final class PlannedEvenness {
         long start = System.nanoTime();
         Topology after = TokenPlanner.DEFAULT.plan(before, target);
         planMillis.add((System.nanoTime() - start) / 1e6);
-        long active = after.nodes().stream().filter(Node::isActive).count();
-        if (active < 2) {
+        long activeCount = after.nodes().stream().filter(Node::isActive).count();
+        if (activeCount < 2) {
             return after;
         }
         Placement placement = Placement.of(after);
         Balance balance = Balance.of(placement);
         maxOverMean.add(balance.maxOverMean().toDouble());
-        tokensPerNode.add((double) tokenCount(after) / active);
+        tokensPerNode.add((double) tokenCount(after) / activeCount);
         maxWeightedTokens.add(balance.nodes().stream()
                 .mapToDouble(nodeShare -> nodeShare.node().points().size()
-                        / Math.max(1, nodeShare.ideal().toDouble() * active))
+                        / Math.max(1, nodeShare.ideal().toDouble() * activeCount))
                 .max()
                 .orElse(0));
         if (before.nodes().stream().anyMatch(Node::isActive)) {
@@ -182,8 +184,8 @@ public final class PlannedEvenness {
     private void print(String label) {
         System.out.printf(
                 Locale.ROOT,
-                "%-7s max/mean %s, tokens a node %s, of a node over weight/mean %s%n"
-                        + "        moved/ideal %s, moved/least %s, plan ms %s%n",
+                "%-7s max/mean %s, mean tokens per node %s, max tokens per node (weight-adjusted) %s%n  "
+                        + "      moved/ideal %s, moved/minimum %s, planning time (ms) %s%n",
                 label,
                 maxOverMean,
                 tokensPerNode,
@@ -193,23 +195,28 @@ public final class PlannedEvenness {
                 planMillis);
     }
 
-    private static void printCopies(int seeds, int size, int changes, int zones) {
-        Series loads = new Series();
-        Series losses = new Series();
+    private static void printReplicaBalance(int seeds, int size, int changes, int zones) {
+        Series replicaBalance = new Series();
+        Series balanceAfterFailure = new Series();
         TokenPlanner planner = TokenPlanner.DEFAULT;
         for (int seed = 0; seed < seeds; seed++) {
             Placement placement = Placement.of(buildReplicatedRing(planner, seed, size, changes, zones));
-            loads.add(placement.topology().nodes().size()
+            replicaBalance.add(placement.topology().nodes().size()
                     * Movement.between(placement, placement).copies(COPIES).nodes().stream()
                             .map(NodeCopies::kept)
                             .mapToDouble(Share::toDouble)
                             .max()
                             .orElse(0)
                     / COPIES);
-            losses.add(worstLoss(placement));
+            balanceAfterFailure.add(worstBalanceAfterFailure(placement));
         }
         System.out.printf(
-                Locale.ROOT, "%d copies, %d zones, copies max/mean %s, loss %s%n", COPIES, zones, loads, losses);
+                Locale.ROOT,
+                "%d copies, %d zones: replica max/mean %s, max/mean after the worst node failure %s%n",
+                COPIES,
+                zones,
+                replicaBalance,
+                balanceAfterFailure);
     }
 
     /** Grows a ring to a multiple of three nodes, then alternately removes and adds nodes. */
@@ -218,25 +225,25 @@ public final class PlannedEvenness {
         int nodeCount = size - size % COPIES;
         Topology topology = Topology.of(RingRule.TOKENS, List.of()).withReplicas(COPIES);
         for (int i = 0; i < nodeCount; i++) {
-            topology = planner.plan(topology, topology.plus(zoned("s" + seed + "-n" + i, zones, i)));
+            topology = planner.plan(topology, topology.plus(nodeInZone("s" + seed + "-n" + i, zones, i)));
         }
         for (int i = 0; i < changes / 2; i++) {
-            Node leaver = topology.nodes().get(random.nextInt(nodeCount));
-            topology = planner.plan(topology, topology.minus(leaver.id()));
+            Node removedNode = topology.nodes().get(random.nextInt(nodeCount));
+            topology = planner.plan(topology, topology.minus(removedNode.id()));
             topology = planner.plan(
-                    topology, topology.plus(Node.of("s" + seed + "-c" + i).withZone(leaver.zone())));
+                    topology, topology.plus(Node.of("s" + seed + "-c" + i).withZone(removedNode.zone())));
         }
         return topology;
     }
 
-    private static Node zoned(String id, int zones, int number) {
+    private static Node nodeInZone(String id, int zones, int number) {
         return zones == 0 ? Node.of(id) : Node.of(id).withZone("z" + number % zones);
     }
 
-    private static double worstLoss(Placement placement) {
+    private static double worstBalanceAfterFailure(Placement placement) {
         double worst = 0;
-        for (Node lost : placement.topology().nodes()) {
-            Placement after = Placement.of(placement.topology().minus(lost.id()));
+        for (Node failedNode : placement.topology().nodes()) {
+            Placement after = Placement.of(placement.topology().minus(failedNode.id()));
             worst = Math.max(worst, Balance.of(after).maxOverMean().toDouble());
         }
         return worst;

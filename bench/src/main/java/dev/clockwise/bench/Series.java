@@ -18,12 +18,12 @@ final class Series {
     }
 
     /** Formats the mean, 95th percentile and maximum. */
-    String summarizeHigh() {
+    String summarizeUpperTail() {
         return format(95, values.size() - 1);
     }
 
     /** Formats the mean, 5th percentile and minimum. */
-    String summarizeLow() {
+    String summarizeLowerTail() {
         return format(5, 0);
     }
 
@@ -38,6 +38,6 @@ final class Series {
 
     @Override
     public String toString() {
-        return summarizeHigh();
+        return summarizeUpperTail();
     }
 }

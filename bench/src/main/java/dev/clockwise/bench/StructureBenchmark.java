@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.bench.contender.Points;
 import dev.clockwise.bench.contender.Points.Point;
 import dev.clockwise.bench.structure.Structure;
-import dev.clockwise.bench.structure.Structures;
+import dev.clockwise.bench.structure.StructureType;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ import org.openjdk.jmh.infra.Blackhole;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class StructureBenchmark {
 
-    private static final int CHECKS = 100_000;
+    private static final int VERIFICATION_ROUNDS = 100_000;
 
     /** The total number of points, at 160 per node. */
     @Param({"1600", "16000", "160000", "1600000"})
@@ -33,7 +33,7 @@ public class StructureBenchmark {
 
     /** The data structure under test. */
     @Param
-    public Structures structure = Structures.CLOCKWISE;
+    public StructureType structure = StructureType.CLOCKWISE;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
     private Structure ring;
@@ -45,23 +45,23 @@ public class StructureBenchmark {
     public void setUp() {
         List<Node> nodes = BenchmarkNodes.numbered(points / Points.PER_NODE);
         List<Point> sorted = Points.sorted(nodes);
-        ring = structure.of(nodes, sorted);
+        ring = structure.create(nodes, sorted);
         SplittableRandom random = new SplittableRandom(2);
-        for (int i = 0; i < CHECKS; i++) {
-            check(sorted, nodes, random.nextLong());
+        for (int i = 0; i < VERIFICATION_ROUNDS; i++) {
+            verifyOwner(sorted, nodes, random.nextLong());
             Point point = sorted.get(random.nextInt(sorted.size()));
-            check(sorted, nodes, Points.signed(point.position()) + random.nextInt(-1, 2));
+            verifyOwner(sorted, nodes, Points.flipSignBit(point.position()) + random.nextInt(-1, 2));
         }
-        check(sorted, nodes, 0);
-        check(sorted, nodes, -1);
+        verifyOwner(sorted, nodes, 0);
+        verifyOwner(sorted, nodes, -1);
     }
 
-    private void check(List<Point> sorted, List<Node> nodes, long position) {
+    private void verifyOwner(List<Point> sorted, List<Node> nodes, long position) {
         int low = 0;
         int high = sorted.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (sorted.get(middle).position() < Points.signed(position)) {
+            if (sorted.get(middle).position() < Points.flipSignBit(position)) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -77,20 +77,20 @@ public class StructureBenchmark {
     /** Measures throughput with independent lookups. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
-    public void owner(Blackhole owners) {
+    public void owner(Blackhole blackhole) {
         for (long hash : hashes.precomputed()) {
-            owners.consume(ring.owner(hash));
+            blackhole.consume(ring.owner(hash));
         }
     }
 
     /** Measures latency: each lookup depends on the result of the previous one. */
     @Benchmark
     @OperationsPerInvocation(HashSequence.COUNT)
-    public void ownerInTurn(Blackhole owners) {
+    public void ownerLatency(Blackhole blackhole) {
         for (int i = 0; i < HashSequence.COUNT; i++) {
             Node owner = ring.owner(hashes.nextDependent());
             hashes.advance(owner);
-            owners.consume(owner);
+            blackhole.consume(owner);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.bench.contender.Contender;
-import dev.clockwise.bench.contender.Contenders;
+import dev.clockwise.bench.contender.ContenderType;
 import java.util.Arrays;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -14,36 +14,36 @@ public class TextLookupBenchmark extends LookupState {
 
     /** The implementation under test. */
     @Param
-    public Contenders contender = Contenders.RING;
+    public ContenderType contender = ContenderType.RING;
 
     @SuppressWarnings("NullAway.Init") // initialized by setUp
-    private Contender placement;
+    private Contender implementation;
 
-    private final String[] texts = Keys.texts(KEYS);
-    private final String[] nonAsciiTexts =
-            Arrays.stream(texts).map(text -> "ключ-" + text.substring(5)).toArray(String[]::new);
+    private final String[] asciiKeys = Keys.randomStrings(KEY_COUNT);
+    private final String[] nonAsciiKeys =
+            Arrays.stream(asciiKeys).map(text -> "ключ-" + text.substring(5)).toArray(String[]::new);
 
     /** Builds the implementation under test. */
     @Setup
     public void setUp() {
-        placement = contender.of(nodes);
+        implementation = contender.create(nodes);
     }
 
     /** Looks up 16-character ASCII keys. */
     @Benchmark
-    @OperationsPerInvocation(KEYS)
-    public void owner(Blackhole owners) {
-        for (String key : texts) {
-            owners.consume(placement.owner(key));
+    @OperationsPerInvocation(KEY_COUNT)
+    public void owner(Blackhole blackhole) {
+        for (String key : asciiKeys) {
+            blackhole.consume(implementation.owner(key));
         }
     }
 
     /** Looks up 16-character keys with four non-ASCII characters. */
     @Benchmark
-    @OperationsPerInvocation(KEYS)
-    public void ownerBeyondAscii(Blackhole owners) {
-        for (String key : nonAsciiTexts) {
-            owners.consume(placement.owner(key));
+    @OperationsPerInvocation(KEY_COUNT)
+    public void ownerOfNonAsciiKey(Blackhole blackhole) {
+        for (String key : nonAsciiKeys) {
+            blackhole.consume(implementation.owner(key));
         }
     }
 }

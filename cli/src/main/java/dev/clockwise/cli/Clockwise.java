@@ -74,7 +74,7 @@ public final class Clockwise implements Runnable {
     /** Runs the command on {@code terminal} and returns its exit code. */
     static int run(Terminal terminal, String... arguments) {
         StringWriter help = new StringWriter(); // buffered because picocli ignores write errors
-        CommandLine command = commandLine(terminal, new PrintWriter(help), arguments);
+        CommandLine command = buildCommandLine(terminal, new PrintWriter(help), arguments);
         int code;
         try {
             code = command.execute(arguments);
@@ -129,7 +129,7 @@ public final class Clockwise implements Runnable {
     }
 
     /** Builds the picocli model of the root command and its subcommands. */
-    private static CommandLine commandLine(Terminal terminal, PrintWriter help, String[] arguments) {
+    private static CommandLine buildCommandLine(Terminal terminal, PrintWriter help, String[] arguments) {
         CommandLine root = new CommandLine(new Clockwise());
         for (Object subcommand : createSubcommands(terminal, arguments.length == 0 ? "" : arguments[0])) {
             CommandLine line = new CommandLine(subcommand);
@@ -139,7 +139,7 @@ public final class Clockwise implements Runnable {
             }
         }
         root.registerConverter(TopologyLocation.class, name -> new TopologyLocation(name, terminal.in()));
-        root.registerConverter(Path.class, Clockwise::parseFile);
+        root.registerConverter(Path.class, Clockwise::parseFilePath);
         root.setOut(help);
         root.setErr(new PrintWriter(terminal.error(), true, StandardCharsets.UTF_8));
         root.setExpandAtFiles(false); // a key may start with @
@@ -157,7 +157,7 @@ public final class Clockwise implements Runnable {
         return root;
     }
 
-    private static Path parseFile(String name) {
+    private static Path parseFilePath(String name) {
         Path file = new TopologyLocation(name).file();
         if (file == null) {
             throw new TypeConversionException(

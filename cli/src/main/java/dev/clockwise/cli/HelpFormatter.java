@@ -17,7 +17,7 @@ final class HelpFormatter {
     private static final int MAX_COLUMNS = 100;
     private static final int MIN_COLUMNS = 55; // picocli's minimum width
 
-    /** Fits the longest subcommand name, its indentation and a gap. */
+    /** Width of the name column, which fits the longest subcommand name, its indentation and a gap. */
     private static final int NAME_COLUMN_WIDTH = 14;
 
     private record CommandGroup(String heading, List<String> commands) {}
@@ -41,7 +41,7 @@ final class HelpFormatter {
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpFormatter::renderFooter);
         root.setHelpSectionMap(sections);
 
-        // Unlike setHelpSectionMap, this does not apply to the subcommands.
+        // Set these sections on the root command only; setHelpSectionMap would also apply them to the subcommands.
         Map<String, IHelpSectionRenderer> rootSections = new LinkedHashMap<>(sections);
         rootSections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         rootSections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpFormatter::renderGroups);

@@ -184,7 +184,7 @@ class FleetPageTest extends InBrowser {
         await(".state h1", "All is well.");
         await(".load b", "×");
         await(".routers", "(this one) version 1");
-        browser.until(
+        browser.waitUntil(
                 "all keys are counted",
                 () -> texts("td:nth-child(7)").stream()
                                 .mapToInt(keys -> keys.matches("\\d+") ? Integer.parseInt(keys) : 0)

@@ -66,7 +66,7 @@ class ImportCommandTest {
     void aRouterReadsAnImportedAddressAsTheSameServer(String printed, String host, boolean tls) {
         String nodes =
                 "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printed + " master - 0 0 1 connected 0-16383\n";
-        CommandRun run = CommandRun.withInput(SavedForm.GZIP_OF_POWERSHELL.of(nodes), "import", "-");
+        CommandRun run = CommandRun.withInput(SavedForm.GZIP_OF_POWERSHELL.encode(nodes), "import", "-");
         assertThat(run.code()).isZero();
         Node master = TopologyDocument.parse(run.text(), "imported").nodes().get(0);
         assertThat(NodeAddress.of(master)).isEqualTo(new NodeAddress(host, 6380, tls, null, null));
@@ -83,7 +83,7 @@ class ImportCommandTest {
                         "192.0.2.1 one Up Normal 1 GiB ? -9",
                         "192.0.2.2 one Up Normal 1 GiB ? 4",
                         "192.0.2.3 two Up Normal 1 GiB ? 7"));
-        assertThat(run.err()).contains(":3: warning: the racks one, two became zones");
+        assertThat(run.err()).contains(":3: warning: the racks one, two were imported as zones");
         assertThat(run.code()).isEqualTo(1);
     }
 

@@ -80,7 +80,7 @@ abstract class InBrowser {
 
     void await(String selector, String part) {
         try {
-            browser.until(selector + " has " + part, () -> text(selector).contains(part));
+            browser.waitUntil(selector + " has " + part, () -> text(selector).contains(part));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; it has " + text(selector), e);
         }

@@ -111,7 +111,7 @@ class LessonFiguresTest extends InBrowser {
             String before = text(".commands");
             tabTo("#typed");
             browser.type(key);
-            browser.until("the key arrives", () -> !text(".commands").equals(before));
+            browser.waitUntil("the key arrives", () -> !text(".commands").equals(before));
             rest("explain");
             JsonNode way = printed().get(0);
             assertThat(way.get("key").asString()).isEqualTo(key);

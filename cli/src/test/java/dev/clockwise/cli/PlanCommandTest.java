@@ -546,7 +546,7 @@ class PlanCommandTest {
         String four = ExampleFiles.path("four-caches.yaml");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "nginx-hash")
                         .err())
-                .contains("must have order in a nginx-hash placement");
+                .contains("must have order in the nginx-hash placement");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "redis-cluster")
                         .err())
                 .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"

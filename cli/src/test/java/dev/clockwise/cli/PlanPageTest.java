@@ -132,7 +132,7 @@ class PlanPageTest extends InBrowser {
         tabTo(".act");
         browser.press("Enter");
         Path saved = folder.resolve("movement.svg");
-        browser.until("the picture is saved", () -> saved.toFile().length() > 0);
+        browser.waitUntil("the picture is saved", () -> saved.toFile().length() > 0);
         Element svg = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(saved.toFile())
@@ -155,7 +155,8 @@ class PlanPageTest extends InBrowser {
         Files.writeString(file(), Files.readString(file()).replace("</body>", "<script>window.obeyed = 1</script>"));
         browser.open(home());
         assertThat(browser.eval("'obeyed' in window").asBoolean()).isFalse();
-        browser.until("the console complains", () -> !browser.consoleProblems().isEmpty());
+        browser.waitUntil(
+                "the console complains", () -> !browser.consoleProblems().isEmpty());
         browser.clearPageAndEvents();
     }
 }

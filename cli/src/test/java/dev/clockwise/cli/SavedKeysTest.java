@@ -81,19 +81,19 @@ class SavedKeysTest {
     @ParameterizedTest
     @EnumSource(SavedForm.class)
     void everySubcommandReadsEveryFileFormat(SavedForm form) throws IOException {
-        CommandRun owner = run("owner -t RING", form.of(KEYS));
+        CommandRun owner = run("owner -t RING", form.encode(KEYS));
         assertThat(owner.text()).isEqualTo(OWNERS);
         assertThat(owner.err()).isEmpty();
         for (String verb : COUNTING_VERBS) {
             String clean = runOnFile(verb, KEYS.getBytes(UTF_8)).text();
-            for (CommandRun saved : List.of(runOnFile(verb, form.of(KEYS)), run(verb + " -", form.of(KEYS)))) {
+            for (CommandRun saved : List.of(runOnFile(verb, form.encode(KEYS)), run(verb + " -", form.encode(KEYS)))) {
                 assertThat(saved.text()).as(verb).isNotEmpty().isEqualTo(clean);
                 assertThat(saved.err()).as(verb).isEmpty();
             }
         }
-        assertIdentical(runOnFile("diff RING --owners", form.of(OWNERS)));
-        assertIdentical(run("diff RING --owners -", form.of(OWNERS)));
-        assertThat(run("owner -t - café:0", form.of(Files.readString(folder.resolve("ring.yaml"))))
+        assertIdentical(runOnFile("diff RING --owners", form.encode(OWNERS)));
+        assertIdentical(run("diff RING --owners -", form.encode(OWNERS)));
+        assertThat(run("owner -t - café:0", form.encode(Files.readString(folder.resolve("ring.yaml"))))
                         .lines())
                 .containsExactly(OWNERS.lines().findFirst().orElseThrow());
     }
@@ -107,7 +107,7 @@ class SavedKeysTest {
     @Test
     void compareReadsKeysLikeTheOtherVerbs() throws IOException {
         String verb = "compare -t RING --json --keys";
-        assertThat(run(verb + " -", SavedForm.GZIP_OF_POWERSHELL.of(KEYS)).text())
+        assertThat(run(verb + " -", SavedForm.GZIP_OF_POWERSHELL.encode(KEYS)).text())
                 .isNotEmpty()
                 .isEqualTo(runOnFile(verb, KEYS.getBytes(UTF_8)).text());
     }
@@ -117,7 +117,7 @@ class SavedKeysTest {
     void formatsWorkAcrossBlocksAndThreads(SavedForm form) throws IOException {
         String many = keys(80_000);
         String verb = COUNTING_VERBS.get(0);
-        CommandRun saved = runOnFile(verb, form.of(many));
+        CommandRun saved = runOnFile(verb, form.encode(many));
         assertThat(saved.err()).isEmpty();
         assertThat(saved.text()).isEqualTo(runOnFile(verb, many.getBytes(UTF_8)).text());
     }

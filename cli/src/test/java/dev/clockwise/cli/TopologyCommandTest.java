@@ -55,7 +55,7 @@ class TopologyCommandTest {
                 RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
                 TestClient talk = second.connect()) {
-            store = ensemble.name("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
+            store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a topology file");
             fromTheFirstVersionToARollback();

@@ -118,10 +118,10 @@ class TopologyOptionsTest {
         CommandRun run = CommandRun.of("owner", "--nodes", "a,b", "--placement", "spymemcached-ketama", "k");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .isEqualTo("clockwise owner: node \"a\" has no {socket:bare}, which the label"
-                        + " \"{socket:bare}-{i}\" requires: give it the attribute socket in the format of"
-                        + " Java's InetSocketAddress.toString(), as in cache1.example.com/10.0.0.1:11211;"
-                        + " nothing was built\n");
+                .isEqualTo(
+                        "clockwise owner: node \"a\" has no {socket:bare}, which the label \"{socket:bare}-{i}\""
+                                + " requires: set the node's socket attribute in the format of Java's"
+                                + " InetSocketAddress.toString(), as in cache1.example.com/10.0.0.1:11211; nothing was built\n");
     }
 
     /** A configuration of another system is distinguished from a document. */

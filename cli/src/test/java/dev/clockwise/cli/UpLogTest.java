@@ -97,7 +97,7 @@ class UpLogTest {
 
         write(2, "");
         awaitWarning("the new topology has no node with a weight above 0");
-        assertThat(log()).content(UTF_8).doesNotContain("one address");
+        assertThat(log()).content(UTF_8).doesNotContain("the same address");
         eventually(() -> assertThat(ask(up, "GET where")).startsWith("-"));
 
         String address = "localhost:" + first.port();
@@ -105,7 +105,7 @@ class UpLogTest {
                 3,
                 "{ id: a, address: \"redis://:secret@LocalHost:" + first.port() + "\" }, { id: b, address: \"" + address
                         + "\" }");
-        awaitWarning("one address, " + address);
+        awaitWarning("the same address, " + address);
         assertThat(log()).content(UTF_8).doesNotContain("secret");
     }
 
@@ -113,7 +113,7 @@ class UpLogTest {
     @ValueSource(booleans = false)
     void adviceForMaximumEpochWorks(boolean inEtcd) throws Exception {
         if (inEtcd) {
-            store = hold(Stores.open(hold(EtcdEnsemble.start(1)).name("/site")));
+            store = hold(Stores.open(hold(EtcdEnsemble.start(1)).storeUri("/site")));
         }
         RedisServer first = server("first");
         RedisServer second = server("second");

@@ -62,9 +62,10 @@ public final class Movement {
      * <ul>
      *   <li>{@link Method#EXACT} if they use the same key hash, and either both consist of arcs (rings, slots) or their
      *       owners repeat within 2^24 positions (modulo, maglev).
-     *   <li>{@link Method#EXPECTED} if the key hashes differ, either one chooses owners pseudorandomly per key
-     *       (rendezvous, jump), or they are statistically independent (a ring and modulo).
-     *   <li>{@link Method#COUNTED} otherwise, and for more than 2^22 node pairs unless arcs can be compared exactly.
+     *   <li>{@link Method#EXPECTED} if the key hashes differ, if either placement chooses owners pseudorandomly per key
+     *       (rendezvous, jump), or if the two are statistically independent (a ring and modulo).
+     *   <li>{@link Method#COUNTED} otherwise. This also applies if there are more than 2^22 node pairs, unless both
+     *       placements consist of arcs and use the same key hash.
      * </ul>
      */
     public static Method bestMethod(Placement before, Placement after) {
@@ -274,7 +275,7 @@ public final class Movement {
         if (!rule.canPlace(before.topology()) || !rule.canPlace(after.topology())) {
             return Optional.empty();
         }
-        return ExactMovement.moved(rule.place(before.topology()), rule.place(after.topology()));
+        return ExactMovement.movedShare(rule.place(before.topology()), rule.place(after.topology()));
     }
 
     private static Map<String, Share> idealShares(Topology topology) {

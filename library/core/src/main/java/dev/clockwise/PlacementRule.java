@@ -44,8 +44,8 @@ public interface PlacementRule {
     }
 
     /**
-     * Returns the underlying rule for {@code topology}. Most rules return themselves; a dialect returns the ring, table
-     * or ranking that implements it.
+     * Returns the underlying rule for {@code topology}. Most rules return themselves. A dialect (a rule that reproduces
+     * another system's placement) returns the ring, table or ranking that implements it.
      */
     default PlacementRule resolve(Topology topology) {
         return this;

@@ -20,7 +20,7 @@ final class Shares {
 
     private Shares() {}
 
-    /** Returns the share of each active node, keyed by id. O(cells). */
+    /** Returns the share of each active node, keyed by id. Linear in the number of arcs, slots or table entries. */
     static Map<String, Share> of(Placement placement) {
         Ownership ownership = placement.ownership();
         List<Share> shares = ownership instanceof ExpectedOwnership expected
@@ -35,27 +35,29 @@ final class Shares {
 
     private static List<Share> measureShares(Partition partition, KeyMeasure measure) {
         int nodes = partition.nodes().size();
-        KeyMeasure.Tally[] tallies =
+        KeyMeasure.Tally[] accumulators =
                 IntStream.rangeClosed(0, nodes).mapToObj(i -> measure.tally()).toArray(KeyMeasure.Tally[]::new);
         if (partition instanceof Arcs arcs) {
-            addArcs(arcs, tallies);
+            addArcs(arcs, accumulators);
         } else if (partition instanceof Residues residues) {
-            addResidues(residues, measure, tallies);
+            addResidues(residues, measure, accumulators);
         }
-        return Arrays.stream(tallies, 0, nodes).map(KeyMeasure.Tally::share).toList();
+        return Arrays.stream(accumulators, 0, nodes)
+                .map(KeyMeasure.Tally::share)
+                .toList();
     }
 
-    private static void addArcs(Arcs arcs, KeyMeasure.Tally[] tallies) {
+    private static void addArcs(Arcs arcs, KeyMeasure.Tally[] accumulators) {
         for (int cell = 0; cell < arcs.cells(); cell++) {
-            tallies[arcs.ownerNumber(cell)].add(arcs.start(cell), arcs.end(cell));
+            accumulators[arcs.ownerNumber(cell)].add(arcs.start(cell), arcs.end(cell));
         }
     }
 
-    private static void addResidues(Residues residues, KeyMeasure measure, KeyMeasure.Tally[] tallies) {
-        List<BigInteger> all = residues.countsBelow(residues.space().size());
-        List<BigInteger> below = residues.countsBelow(measure.extraValues());
-        for (int owner = 0; owner < tallies.length; owner++) {
-            tallies[owner].add(all.get(owner), below.get(owner));
+    private static void addResidues(Residues residues, KeyMeasure measure, KeyMeasure.Tally[] accumulators) {
+        List<BigInteger> positionCounts = residues.countsBelow(residues.space().size());
+        List<BigInteger> countsWithExtraValue = residues.countsBelow(measure.extraValues());
+        for (int owner = 0; owner < accumulators.length; owner++) {
+            accumulators[owner].add(positionCounts.get(owner), countsWithExtraValue.get(owner));
         }
     }
 }

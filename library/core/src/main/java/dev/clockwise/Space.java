@@ -24,14 +24,14 @@ public record Space(BigInteger size) {
      */
     public Space {
         if (size.signum() <= 0 || size.compareTo(MAX_SIZE) > 0) {
-            throw new IllegalArgumentException("space must be from 1 to 2^128 (was " + size + ")");
+            throw new IllegalArgumentException("hash space size must be from 1 to 2^128 (was " + size + ")");
         }
     }
 
     /** Returns the space of unsigned integers with the given number of bits. */
     public static Space bits(int bits) {
         if (bits < 0 || bits > 128) {
-            throw new IllegalArgumentException("space must have from 0 to 128 bits (was " + bits + ")");
+            throw new IllegalArgumentException("hash space must have from 0 to 128 bits (was " + bits + ")");
         }
         return new Space(BigInteger.ONE.shiftLeft(bits));
     }
@@ -53,7 +53,8 @@ public record Space(BigInteger size) {
                 && digits.length() <= (isPower ? 3 : 40)
                 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!isValid) {
-            throw new IllegalArgumentException("space must be 2^0 to 2^128 or a decimal number (was \"" + text + "\")");
+            throw new IllegalArgumentException(
+                    "hash space size must be 2^0 to 2^128 or a decimal number (was \"" + text + "\")");
         }
         return isPower ? bits(Integer.parseInt(digits)) : new Space(new BigInteger(digits));
     }

@@ -129,17 +129,17 @@ class ValuesTest {
         void rejectsInvalidSpaceText(String text) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Space.parse(text))
-                    .withMessageStartingWith("space must ");
+                    .withMessageStartingWith("hash space ");
         }
 
         @Test
         void enforcesSpaceSizeLimits() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Space.modulus(0))
-                    .withMessage("space must be from 1 to 2^128 (was 0)");
+                    .withMessage("hash space size must be from 1 to 2^128 (was 0)");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Space.bits(129))
-                    .withMessage("space must have from 0 to 128 bits (was 129)");
+                    .withMessage("hash space must have from 0 to 128 bits (was 129)");
             assertThatIllegalArgumentException().isThrownBy(() -> new Space(TWO_128.add(BigInteger.ONE)));
         }
     }

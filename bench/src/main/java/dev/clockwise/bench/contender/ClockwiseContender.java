@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
 /** Adapts a Clockwise placement for the benchmarks. */
 public final class ClockwiseContender implements Contender {
 
-    /** Large enough for the biggest benchmarked ring. */
+    /** The limit on ring points, raised to fit the largest benchmarked ring. */
     private static final int MAX_POINTS = 1 << 22;
 
     private final Placement placement;
@@ -65,20 +65,20 @@ public final class ClockwiseContender implements Contender {
 
     @Override
     public Contender rebuild() {
-        return with(Placement.of(placement.topology()));
+        return withPlacement(Placement.of(placement.topology()));
     }
 
     @Override
     public Contender addNode() {
-        return with(placement.changedTo(afterJoin));
+        return withPlacement(placement.changedTo(afterJoin));
     }
 
     @Override
     public Contender removeNode() {
-        return with(placement.changedTo(afterLeave));
+        return withPlacement(placement.changedTo(afterLeave));
     }
 
-    private ClockwiseContender with(Placement other) {
+    private ClockwiseContender withPlacement(Placement other) {
         return new ClockwiseContender(other, afterJoin, afterLeave);
     }
 
@@ -93,7 +93,7 @@ public final class ClockwiseContender implements Contender {
     }
 
     @Override
-    public long points() {
+    public long pointCount() {
         return placement.footprint().points();
     }
 

@@ -4,8 +4,9 @@ import java.util.OptionalDouble;
 import org.openjdk.jol.info.GraphStats;
 
 /**
- * A common interface for the benchmarked consistent hashing implementations, over equally weighted nodes numbered from
- * 0. Lookups return the implementation's own node object, whose identity is stable across node changes.
+ * A common interface for the benchmarked consistent hashing implementations. All nodes have equal weight and are
+ * numbered from 0. Lookups return the implementation's own node object, which stays the same instance when other nodes
+ * are added or removed.
  *
  * <p>Not thread-safe.
  */
@@ -30,7 +31,10 @@ public interface Contender {
     /** Adds a node to the original nodes. Returns either a new instance or this one, modified in place. */
     Contender addNode();
 
-    /** Like {@link #addNode}, but removes the middle node, or the last one if only that can be removed. */
+    /**
+     * Like {@link #addNode}, but removes the middle node. Implementations that cannot remove an arbitrary node remove
+     * the last one.
+     */
     Contender removeNode();
 
     /** Reverts the last change if it was made in place. */
@@ -45,14 +49,14 @@ public interface Contender {
     }
 
     /** Returns the size of the lookup structure in bytes, excluding the node objects. */
-    default long bytes() {
+    default long memoryBytes() {
         Object[] nodes = nodes();
         return GraphStats.parseInstance(structure(), nodes).totalSize()
                 - GraphStats.parseInstance((Object) nodes).totalSize();
     }
 
     /** Returns the number of points or slots, or 0 if not applicable. */
-    default long points() {
+    default long pointCount() {
         return 0;
     }
 

@@ -18,7 +18,7 @@ final class FolsomContender extends ListContender<AddressAndClient> {
     private final Continuum continuum;
 
     /** A stub client that reports being connected, which the ring checks on every lookup. */
-    private static final class Client extends AbstractRawMemcacheClient {
+    private static final class StubClient extends AbstractRawMemcacheClient {
         @Override
         public <T> CompletionStage<T> send(Request<T> request) {
             throw new UnsupportedOperationException("not connected");
@@ -62,7 +62,7 @@ final class FolsomContender extends ListContender<AddressAndClient> {
     }
 
     private static AddressAndClient client(int number) {
-        return new AddressAndClient(HostAndPort.fromParts(Ids.host(number), PORT), new Client());
+        return new AddressAndClient(HostAndPort.fromParts(Ids.host(number), PORT), new StubClient());
     }
 
     @Override

@@ -33,7 +33,7 @@ import org.openjdk.jol.info.GraphStats;
  */
 final class GrpcContender implements Contender {
 
-    private static final int POINTS = 160;
+    private static final int POINTS_PER_NODE = 160;
     private static final RingHashLoadBalancerProvider PROVIDER = new RingHashLoadBalancerProvider();
 
     static {
@@ -41,7 +41,7 @@ final class GrpcContender implements Contender {
     }
 
     private final Members<EquivalentAddressGroup> members;
-    private final int points;
+    private final int pointsPerNode;
     private final FakeChannel channel = new FakeChannel();
     private final LoadBalancer balancer = PROVIDER.newLoadBalancer(channel);
 
@@ -73,7 +73,7 @@ final class GrpcContender implements Contender {
 
         @Override
         public ChannelLogger getChannelLogger() {
-            return SILENT;
+            return NO_OP_LOGGER;
         }
 
         @Override
@@ -85,7 +85,7 @@ final class GrpcContender implements Contender {
         }
     }
 
-    private static final ChannelLogger SILENT = new ChannelLogger() {
+    private static final ChannelLogger NO_OP_LOGGER = new ChannelLogger() {
         @Override
         public void log(ChannelLogLevel level, String message) {}
 
@@ -136,10 +136,10 @@ final class GrpcContender implements Contender {
     }
 
     /** Pick arguments that carry only call options. */
-    private static final class Call extends PickSubchannelArgs {
+    private static final class PickArguments extends PickSubchannelArgs {
         private final CallOptions options;
 
-        private Call(CallOptions options) {
+        private PickArguments(CallOptions options) {
             this.options = options;
         }
 
@@ -160,19 +160,19 @@ final class GrpcContender implements Contender {
     }
 
     GrpcContender(int nodes) {
-        this(Members.of(nodes, i -> new EquivalentAddressGroup(Ids.socket(i))), POINTS);
+        this(Members.of(nodes, i -> new EquivalentAddressGroup(Ids.socketAddress(i))), POINTS_PER_NODE);
     }
 
-    private GrpcContender(Members<EquivalentAddressGroup> members, int points) {
+    private GrpcContender(Members<EquivalentAddressGroup> members, int pointsPerNode) {
         this.members = members;
-        this.points = points;
-        resolve(members.nodes());
+        this.pointsPerNode = pointsPerNode;
+        updateServers(members.nodes());
     }
 
-    private void resolve(List<EquivalentAddressGroup> groups) {
-        double size = (double) points * groups.size();
+    private void updateServers(List<EquivalentAddressGroup> groups) {
+        double ringSize = (double) pointsPerNode * groups.size();
         Object policy = Objects.requireNonNull(
-                PROVIDER.parseLoadBalancingPolicyConfig(Map.of("minRingSize", size, "maxRingSize", size))
+                PROVIDER.parseLoadBalancingPolicyConfig(Map.of("minRingSize", ringSize, "maxRingSize", ringSize))
                         .getConfig());
         channel.context.execute(() -> accept(ResolvedAddresses.newBuilder()
                 .setAddresses(groups)
@@ -194,40 +194,42 @@ final class GrpcContender implements Contender {
 
     @Override
     public Object ownerOfHash(long hash) {
-        Call call = new Call(RequestHash.options(hash));
-        Subchannel owner = pick(call);
-        return owner != null ? owner : pickAfterConnect(call);
+        PickArguments pickArguments = new PickArguments(RequestHash.options(hash));
+        Subchannel owner = pick(pickArguments);
+        return owner != null ? owner : pickAfterConnect(pickArguments);
     }
 
-    private @Nullable Subchannel pick(Call call) {
-        return Objects.requireNonNull(channel.picker).pickSubchannel(call).getSubchannel();
+    private @Nullable Subchannel pick(PickArguments pickArguments) {
+        return Objects.requireNonNull(channel.picker)
+                .pickSubchannel(pickArguments)
+                .getSubchannel();
     }
 
     /** Picks again, because the first pick of a server only triggers its connection. */
-    private Subchannel pickAfterConnect(Call call) {
-        return Objects.requireNonNull(pick(call), "server is not connected");
+    private Subchannel pickAfterConnect(PickArguments pickArguments) {
+        return Objects.requireNonNull(pick(pickArguments), "server is not connected");
     }
 
     @Override
     public Contender rebuild() {
-        return new GrpcContender(members, points);
+        return new GrpcContender(members, pointsPerNode);
     }
 
     @Override
     public Contender addNode() {
-        resolve(members.afterJoin());
+        updateServers(members.afterJoin());
         return this;
     }
 
     @Override
     public Contender removeNode() {
-        resolve(members.afterLeave());
+        updateServers(members.afterLeave());
         return this;
     }
 
     @Override
     public void undo() {
-        resolve(members.nodes());
+        updateServers(members.nodes());
     }
 
     @Override
@@ -241,18 +243,18 @@ final class GrpcContender implements Contender {
     }
 
     /**
-     * Returns the size relative to a ring with one point per node, which excludes the per-server state that the picker
-     * also references.
+     * Returns the picker's size minus the size of a picker with one point per node. The subtraction excludes the
+     * per-server state that both reference.
      */
     @Override
-    public long bytes() {
+    public long memoryBytes() {
         Object baseline = new GrpcContender(members, 1).structure();
         return GraphStats.parseInstance(structure()).totalSize()
                 - GraphStats.parseInstance(baseline).totalSize();
     }
 
     @Override
-    public long points() {
-        return (long) points * members.nodes().size();
+    public long pointCount() {
+        return (long) pointsPerNode * members.nodes().size();
     }
 }

@@ -24,7 +24,7 @@ final class Ids {
         return "10." + (number >> 16) + "." + (number >> 8 & 0xff) + "." + (number & 0xff);
     }
 
-    static InetSocketAddress socket(int number) {
+    static InetSocketAddress socketAddress(int number) {
         byte[] address = {10, (byte) (number >> 16), (byte) (number >> 8), (byte) number};
         try {
             return new InetSocketAddress(InetAddress.getByAddress(id(number), address), PORT);

@@ -45,7 +45,7 @@ final class JumpBackAnchor extends HashBasedContender {
 
     @Override
     public Contender removeNode() {
-        hasher.removeBucket(Members.middle(members.nodes().size()));
+        hasher.removeBucket(Members.middleIndex(members.nodes().size()));
         undo = hasher::addBucket;
         return this;
     }

@@ -29,7 +29,7 @@ abstract class ListContender<N> implements Contender {
     }
 
     @Override
-    public long points() {
+    public long pointCount() {
         return (long) Points.PER_NODE * members.nodes().size();
     }
 }

@@ -15,27 +15,27 @@ import java.util.function.IntFunction;
 record Members<N>(List<N> nodes, List<N> afterJoin, List<N> afterLeave) {
 
     /** Creates the lists for {@code count} initial nodes. */
-    static <N> Members<N> of(int count, IntFunction<N> node) {
+    static <N> Members<N> of(int count, IntFunction<N> nodeFactory) {
         List<N> afterJoin = new ArrayList<>();
         for (int i = 0; i <= count; i++) {
-            afterJoin.add(node.apply(i));
+            afterJoin.add(nodeFactory.apply(i));
         }
         List<N> nodes = new ArrayList<>(afterJoin.subList(0, count));
         List<N> afterLeave = new ArrayList<>(nodes);
-        afterLeave.remove(middle(count));
+        afterLeave.remove(middleIndex(count));
         return new Members<>(nodes, afterJoin, afterLeave);
     }
 
     /** Returns the index of the node to remove. */
-    static int middle(int count) {
+    static int middleIndex(int count) {
         return count / 2;
     }
 
-    N joiner() {
+    N addedNode() {
         return afterJoin.get(afterJoin.size() - 1);
     }
 
-    N leaver() {
-        return nodes.get(middle(nodes.size()));
+    N removedNode() {
+        return nodes.get(middleIndex(nodes.size()));
     }
 }

@@ -16,7 +16,7 @@ public final class Points {
 
     private Points() {}
 
-    /** Returns a node's points, converted with {@link #signed}. */
+    /** Returns a node's points, converted with {@link #flipSignBit}. */
     static long[] of(Node node) {
         byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
         ByteBuffer label = ByteBuffer.allocate(id.length + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -24,13 +24,13 @@ public final class Points {
         long[] points = new long[PER_NODE];
         for (int i = 0; i < points.length; i++) {
             label.putInt(id.length, i);
-            points[i] = signed(HashFunction.XXH3_64.number(label.array(), 0, label.capacity()));
+            points[i] = flipSignBit(HashFunction.XXH3_64.number(label.array(), 0, label.capacity()));
         }
         return points;
     }
 
     /** Flips the sign bit, so that signed comparison gives the unsigned order. */
-    public static long signed(long position) {
+    public static long flipSignBit(long position) {
         return position ^ Long.MIN_VALUE;
     }
 

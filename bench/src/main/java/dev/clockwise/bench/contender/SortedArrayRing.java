@@ -35,7 +35,7 @@ final class SortedArrayRing extends HashBasedContender {
 
     @Override
     public Object ownerOfHash(long hash) {
-        int found = Arrays.binarySearch(points, Points.signed(hash));
+        int found = Arrays.binarySearch(points, Points.flipSignBit(hash));
         int index = found >= 0 ? found : -found - 1;
         return nodes[owners[index == points.length ? 0 : index]];
     }
@@ -61,7 +61,7 @@ final class SortedArrayRing extends HashBasedContender {
     }
 
     @Override
-    public long points() {
+    public long pointCount() {
         return points.length;
     }
 }

@@ -15,7 +15,8 @@ final class SpymemcachedContender extends ListContender<MemcachedNode> {
     SpymemcachedContender(int nodes) {
         this(Members.of(
                 nodes,
-                i -> Stubs.of(MemcachedNode.class, Map.of("getSocketAddress", Ids.socket(i), "toString", Ids.id(i)))));
+                i -> Stubs.of(
+                        MemcachedNode.class, Map.of("getSocketAddress", Ids.socketAddress(i), "toString", Ids.id(i)))));
     }
 
     private SpymemcachedContender(Members<MemcachedNode> members) {

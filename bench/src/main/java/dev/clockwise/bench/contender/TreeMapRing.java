@@ -34,7 +34,7 @@ final class TreeMapRing extends HashBasedContender {
 
     @Override
     public Object ownerOfHash(long hash) {
-        Map.Entry<Long, Node> entry = tree.ceilingEntry(Points.signed(hash));
+        Map.Entry<Long, Node> entry = tree.ceilingEntry(Points.flipSignBit(hash));
         return (entry == null ? tree.firstEntry() : entry).getValue();
     }
 
@@ -45,15 +45,15 @@ final class TreeMapRing extends HashBasedContender {
 
     @Override
     public Contender addNode() {
-        add(members.joiner());
-        undo = () -> remove(members.joiner());
+        add(members.addedNode());
+        undo = () -> remove(members.addedNode());
         return this;
     }
 
     @Override
     public Contender removeNode() {
-        remove(members.leaver());
-        undo = () -> add(members.leaver());
+        remove(members.removedNode());
+        undo = () -> add(members.removedNode());
         return this;
     }
 
@@ -74,7 +74,7 @@ final class TreeMapRing extends HashBasedContender {
     }
 
     @Override
-    public long points() {
+    public long pointCount() {
         return tree.size();
     }
 }

@@ -19,23 +19,23 @@ final class XmemcachedContender extends ListContender<Session> {
 
     private final KetamaMemcachedSessionLocator locator = new KetamaMemcachedSessionLocator(HashAlgorithm.KETAMA_HASH);
 
-    private static final class Unconnected extends MemcachedTCPSession {
-        private final InetSocketAddress socket;
+    private static final class UnconnectedSession extends MemcachedTCPSession {
+        private final InetSocketAddress address;
 
-        private Unconnected(InetSocketAddress socket) {
+        private UnconnectedSession(InetSocketAddress address) {
             super(CONFIGURATION, 0, null, 0, null);
-            this.socket = socket;
-            setInetSocketAddressWrapper(new InetSocketAddressWrapper(socket, 0, 1, null, false));
+            this.address = address;
+            setInetSocketAddressWrapper(new InetSocketAddressWrapper(address, 0, 1, null, false));
         }
 
         @Override
         public InetSocketAddress getRemoteSocketAddress() {
-            return socket;
+            return address;
         }
     }
 
     XmemcachedContender(int nodes) {
-        this(Members.of(nodes, i -> new Unconnected(Ids.socket(i))));
+        this(Members.of(nodes, i -> new UnconnectedSession(Ids.socketAddress(i))));
     }
 
     private XmemcachedContender(Members<Session> members) {

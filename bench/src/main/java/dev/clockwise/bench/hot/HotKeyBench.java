@@ -85,22 +85,22 @@ public final class HotKeyBench {
             for (int i = 0; i < KEYS; i++) {
                 client.call("SET key:" + i + " 0");
             }
-            client.call("SET star 0");
+            client.call("SET hot-key 0");
         }
         SplittableRandom random = new SplittableRandom(1);
         LoadGenerator load = new LoadGenerator(
-                () -> random.nextInt(100) == 0 ? "GET key:" + random.nextInt(KEYS) : "GET star", 2, 16, false);
+                () -> random.nextInt(100) == 0 ? "GET key:" + random.nextInt(KEYS) : "GET hot-key", 2, 16, false);
         CompletableFuture<?> writer =
-                CompletableFuture.runAsync(() -> write(uncached), task -> new Thread(task).start());
-        System.out.println(
-                "| near cache | reads a second | commands a second at the key's node | reads for each of these |");
+                CompletableFuture.runAsync(() -> writeHotKey(uncached), task -> new Thread(task).start());
+        System.out.println("| near cache | client reads/s | commands/s on the hot key's node | client reads per"
+                + " node command |");
         System.out.println("|---|--:|--:|--:|");
         load.run(uncached.port(), COMMANDS);
         load.run(cached.port(), COMMANDS);
         for (int round = 0; round < ROUNDS; round++) {
-            measure("off", load, uncached);
+            measureReadThroughput("off", load, uncached);
             load.run(cached.port(), COMMANDS / 2); // make the key hot again
-            measure("on", load, cached);
+            measureReadThroughput("on", load, cached);
         }
         stopped = true;
         writer.join();
@@ -109,28 +109,34 @@ public final class HotKeyBench {
     }
 
     /** Writes the hot key 100 times per second. */
-    private void write(RouterProcess router) {
+    private void writeHotKey(RouterProcess router) {
         try (TestClient client = router.connect()) {
-            for (long due = System.nanoTime(); !stopped; due += 10_000_000) {
-                LockSupport.parkNanos(due - System.nanoTime());
-                client.call("INCR star");
+            for (long nextWriteNanos = System.nanoTime(); !stopped; nextWriteNanos += 10_000_000) {
+                LockSupport.parkNanos(nextWriteNanos - System.nanoTime());
+                client.call("INCR hot-key");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void measure(String cache, LoadGenerator load, RouterProcess router) throws IOException {
-        long before = commandsAtOwner();
+    private void measureReadThroughput(String cacheLabel, LoadGenerator load, RouterProcess router) throws IOException {
+        long before = commandCountOnHotKeyNode();
         double rate = load.run(router.port(), COMMANDS);
-        double perRead = (double) (commandsAtOwner() - before) / COMMANDS;
-        System.out.printf(Locale.ROOT, "| %s | %,.0f | %,.0f | %.1f |%n", cache, rate, rate * perRead, 1 / perRead);
+        double nodeCommandsPerRead = (double) (commandCountOnHotKeyNode() - before) / COMMANDS;
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,.0f | %,.0f | %.1f |%n",
+                cacheLabel,
+                rate,
+                rate * nodeCommandsPerRead,
+                1 / nodeCommandsPerRead);
     }
 
-    private long commandsAtOwner() throws IOException {
+    private long commandCountOnHotKeyNode() throws IOException {
         for (RedisServer server : servers) {
             try (TestClient client = server.connect()) {
-                if (client.call("EXISTS star").startsWith(":1")) {
+                if (client.call("EXISTS hot-key").startsWith(":1")) {
                     return Long.parseLong(
                             client.call("INFO stats").replaceFirst("(?s).*total_commands_processed:(\\d+).*", "$1"));
                 }
@@ -143,29 +149,29 @@ public final class HotKeyBench {
      * Measures how long a write through one router takes to become visible through the other. Continuous reads keep the
      * key hot.
      */
-    private static void measureWriteVisibility(RouterProcess writing, RouterProcess reading) throws IOException {
-        long[] nanos = new long[WRITES];
-        try (TestClient writer = writing.connect();
-                TestClient reader = reading.connect()) {
+    private static void measureWriteVisibility(RouterProcess writeRouter, RouterProcess readRouter) throws IOException {
+        long[] delayNanos = new long[WRITES];
+        try (TestClient writer = writeRouter.connect();
+                TestClient reader = readRouter.connect()) {
             for (int i = 0; i < WRITES; i++) {
-                for (long end = System.nanoTime() + 10_000_000; System.nanoTime() < end; ) {
-                    reader.call("GET star");
+                for (long endNanos = System.nanoTime() + 10_000_000; System.nanoTime() < endNanos; ) {
+                    reader.call("GET hot-key");
                 }
-                String value = writer.call("INCR star").substring(1);
-                long written = System.nanoTime();
-                String seen = "";
-                while (!seen.endsWith("\n" + value)) {
-                    seen = reader.call("GET star");
+                String value = writer.call("INCR hot-key").substring(1);
+                long writtenNanos = System.nanoTime();
+                String reply = "";
+                while (!reply.endsWith("\n" + value)) {
+                    reply = reader.call("GET hot-key");
                 }
-                nanos[i] = System.nanoTime() - written;
+                delayNanos[i] = System.nanoTime() - writtenNanos;
             }
         }
-        Arrays.sort(nanos);
+        Arrays.sort(delayNanos);
         System.out.printf(
                 Locale.ROOT,
                 "%nA write becomes visible through another router after %.2f ms (median) and %.2f ms (p99).%n",
-                nanos[WRITES / 2] / 1e6,
-                nanos[WRITES * 99 / 100] / 1e6);
+                delayNanos[WRITES / 2] / 1e6,
+                delayNanos[WRITES * 99 / 100] / 1e6);
     }
 
     /**
@@ -177,23 +183,24 @@ public final class HotKeyBench {
                 Placement.of(Topology.of(SlotsRule.NATIVE, Node.of("a"), Node.of("b"), Node.of("c"), Node.of("d")));
         SplittableRandom random = new SplittableRandom(1);
         byte[][] keys = new byte[1 << 16][];
-        // Approximately Zipf 1.0 over a million keys.
+        // Approximates a Zipf distribution with exponent 1 over a million keys.
         Arrays.setAll(
                 keys,
                 i -> ("user:profile:" + (long) Math.pow(1_000_000, random.nextDouble()))
                         .getBytes(StandardCharsets.US_ASCII));
-        HotKeyDetector hot = new HotKeyDetector(System::nanoTime);
-        double[] rounds = new double[7];
+        HotKeyDetector detector = new HotKeyDetector(System::nanoTime);
+        double[] nanosPerCommand = new double[7];
         int samples = 1 << 20;
-        for (int round = 0; round < rounds.length; round++) {
+        for (int round = 0; round < nanosPerCommand.length; round++) {
             long start = System.nanoTime();
             for (int i = 0; i < samples; i++) {
                 byte[] key = keys[random.nextInt(keys.length)].clone();
-                hot.add(key, KeySamples.Access.CACHEABLE, placement.owner(key), Sampler.MEAN_INTERVAL);
+                detector.add(key, KeySamples.Access.CACHEABLE, placement.owner(key), Sampler.MEAN_INTERVAL);
             }
-            rounds[round] = (double) (System.nanoTime() - start) / samples / Sampler.MEAN_INTERVAL;
+            nanosPerCommand[round] = (double) (System.nanoTime() - start) / samples / Sampler.MEAN_INTERVAL;
         }
-        Arrays.sort(rounds);
-        System.out.printf(Locale.ROOT, "Detection takes %.1f ns per command.%n", rounds[rounds.length / 2]);
+        Arrays.sort(nanosPerCommand);
+        System.out.printf(
+                Locale.ROOT, "Detection takes %.1f ns per command.%n", nanosPerCommand[nanosPerCommand.length / 2]);
     }
 }

@@ -25,7 +25,7 @@ public final class LoadGenerator {
     private static final int BATCHES = 4096;
 
     private final List<ByteBuffer> batches = new ArrayList<>();
-    private final int pipeline;
+    private final int pipelineDepth;
 
     private final int replyLinesPerBatch;
 
@@ -40,23 +40,23 @@ public final class LoadGenerator {
      *
      * @param commands supplies the command lines
      * @param replyLines the number of lines in each reply
-     * @param wait whether to end each batch with {@code WAIT 1 0}
+     * @param waitForReplica whether to end each batch with {@code WAIT 1 0}
      */
-    public LoadGenerator(Supplier<String> commands, int replyLines, int pipeline, boolean wait) {
-        this.pipeline = pipeline;
-        this.replyLinesPerBatch = pipeline * replyLines + (wait ? 1 : 0);
+    public LoadGenerator(Supplier<String> commands, int replyLines, int pipelineDepth, boolean waitForReplica) {
+        this.pipelineDepth = pipelineDepth;
+        this.replyLinesPerBatch = pipelineDepth * replyLines + (waitForReplica ? 1 : 0);
         for (int batch = 0; batch < BATCHES; batch++) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            for (int i = 0; i < pipeline; i++) {
+            for (int i = 0; i < pipelineDepth; i++) {
                 bytes.writeBytes(TestClient.request(TestClient.splitArguments(commands.get())));
             }
-            bytes.writeBytes(wait ? TestClient.request(TestClient.splitArguments("WAIT 1 0")) : new byte[0]);
+            bytes.writeBytes(waitForReplica ? TestClient.request(TestClient.splitArguments("WAIT 1 0")) : new byte[0]);
             batches.add(ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()));
         }
     }
 
     /** Sends the given number of commands and returns the rate per second. Throws on an error reply. */
-    public double run(int port, int commands) throws IOException {
+    public double run(int port, int commandCount) throws IOException {
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {
             while (channels.size() < CLIENTS) {
@@ -68,25 +68,25 @@ public final class LoadGenerator {
                         .register(selector, SelectionKey.OP_READ, new Client());
             }
             long start = System.nanoTime();
-            int total = commands / pipeline;
-            int sent = 0;
+            int totalBatches = commandCount / pipelineDepth;
+            int sentBatches = 0;
             for (SelectionKey key : selector.keys()) {
-                send(key, sent++);
+                send(key, sentBatches++);
             }
             byte[] replies = new byte[1 << 16];
-            for (int done = 0; done < total; ) {
+            for (int completedBatches = 0; completedBatches < totalBatches; ) {
                 selector.select();
                 for (SelectionKey key : selector.selectedKeys()) {
                     if (read(key, replies)) {
-                        done++;
-                        if (sent < total) {
-                            send(key, sent++);
+                        completedBatches++;
+                        if (sentBatches < totalBatches) {
+                            send(key, sentBatches++);
                         }
                     }
                 }
                 selector.selectedKeys().clear();
             }
-            return 1e9 * total * pipeline / (System.nanoTime() - start);
+            return 1e9 * totalBatches * pipelineDepth / (System.nanoTime() - start);
         } finally {
             for (SocketChannel channel : channels) {
                 channel.close();
@@ -94,8 +94,8 @@ public final class LoadGenerator {
         }
     }
 
-    private void send(SelectionKey key, int number) throws IOException {
-        ByteBuffer batch = batches.get(number % BATCHES).rewind();
+    private void send(SelectionKey key, int batchNumber) throws IOException {
+        ByteBuffer batch = batches.get(batchNumber % BATCHES).rewind();
         ((Client) key.attachment()).remainingLines = replyLinesPerBatch;
         while (batch.hasRemaining()) {
             ((SocketChannel) key.channel()).write(batch);

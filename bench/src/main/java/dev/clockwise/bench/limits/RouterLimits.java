@@ -46,7 +46,7 @@ public final class RouterLimits {
                 RouterProcess router =
                         new RouterProcess(Path.of(arguments[0]), directory, List.of(first.port(), second.port()))) {
             RouterLimits limits = new RouterLimits(router);
-            System.out.println("| what | outcome | RSS after, MiB | peak RSS until then, MiB |");
+            System.out.println("| scenario | outcome | RSS afterward (MiB) | peak RSS so far (MiB) |");
             System.out.println("|---|---|---|---|");
             limits.awaitReady();
             limits.printRow("started", "–");
@@ -63,15 +63,15 @@ public final class RouterLimits {
 
     /** Waits until the router serves keys on all nodes, because a cold JVM is slow to connect. */
     private void awaitReady() throws IOException {
-        String last = "";
+        String lastSummary = "";
         for (int i = 0; i < 300; i++) {
-            last = measureLatency();
-            if (!last.contains("**")) {
+            lastSummary = measureLatency();
+            if (!lastSummary.contains("**")) {
                 return;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
-        throw new IOException("the router is not serving requests: " + last);
+        throw new IOException("the router is not serving requests: " + lastSummary);
     }
 
     private void printRow(String scenario, String outcome) throws IOException {
@@ -85,8 +85,8 @@ public final class RouterLimits {
                 memory.peakBytes() / MEBIBYTE);
     }
 
-    private static String millis(long nanos) {
-        return String.format(Locale.ROOT, "%,.1f ms", nanos / 1e6);
+    private static String formatMillis(long durationNanos) {
+        return String.format(Locale.ROOT, "%,.1f ms", durationNanos / 1e6);
     }
 
     private static byte[] bytes(String text) {
@@ -112,8 +112,8 @@ public final class RouterLimits {
             }
         }
         printRow(
-                String.format(Locale.ROOT, "%,d commands deep, twice", PIPELINE_DEPTH),
-                (correct ? "all in order, " : "**WRONG**, ") + millis(System.nanoTime() - startNanos));
+                String.format(Locale.ROOT, "two pipelines of %,d commands", PIPELINE_DEPTH),
+                (correct ? "all in order, " : "**WRONG**, ") + formatMillis(System.nanoTime() - startNanos));
     }
 
     /** Writes a large value and reads it back. */
@@ -124,25 +124,25 @@ public final class RouterLimits {
             long startNanos = System.nanoTime();
             client.send(TestClient.request(bytes("APPEND"), bytes("large"), value));
             boolean correct = client.readNumber() == value.length;
-            long written = System.nanoTime();
+            long writeEndNanos = System.nanoTime();
             client.send("GET", "large");
             correct &= Arrays.equals(client.readBytes(), value);
-            long read = System.nanoTime();
+            long readEndNanos = System.nanoTime();
             client.send("DEL", "large");
             correct &= client.readNumber() == 1;
             printRow(
                     "a value of " + mebibytes + " MiB",
-                    (correct ? "equal" : "**WRONG**") + ", written in " + millis(written - startNanos) + ", read in "
-                            + millis(read - written));
+                    (correct ? "equal" : "**WRONG**") + ", written in " + formatMillis(writeEndNanos - startNanos)
+                            + ", read in " + formatMillis(readEndNanos - writeEndNanos));
         }
     }
 
     /** Measures latency and CPU use with many idle connections. */
     private void testIdleClients(int count) throws IOException, InterruptedException {
         String java = ProcessHandle.current().info().command().orElse("java");
-        String classes = Objects.requireNonNull(System.getProperty("java.class.path"));
+        String classPath = Objects.requireNonNull(System.getProperty("java.class.path"));
         Process idle = new ProcessBuilder(
-                        java, "-cp", classes, IdleClients.class.getName(), "" + router.port(), "" + count)
+                        java, "-cp", classPath, IdleClients.class.getName(), "" + router.port(), "" + count)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
@@ -151,13 +151,14 @@ public final class RouterLimits {
                     String.format(Locale.ROOT, "%,d idle clients", count),
                     ("open".equals(line) ? "all open; " : "**WRONG**; ") + measureLatency());
             awaitStableMemory();
-            long before = router.processorTime().toNanos();
+            long cpuNanosBefore = router.processorTime().toNanos();
             long startNanos = System.nanoTime();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
-            long percent = (router.processorTime().toNanos() - before) * 1000 / (System.nanoTime() - startNanos);
+            long cpuPerMille =
+                    (router.processorTime().toNanos() - cpuNanosBefore) * 1000 / (System.nanoTime() - startNanos);
             printRow(
-                    "the same, with no requests for 5 s",
-                    String.format(Locale.ROOT, "%.1f %% of a processor", percent / 10.0));
+                    "idle clients, with no requests for 5 s",
+                    String.format(Locale.ROOT, "%.1f %% of one CPU core", cpuPerMille / 10.0));
         } finally {
             idle.getOutputStream().close();
             if (!idle.waitFor(20, TimeUnit.SECONDS)) {
@@ -168,7 +169,7 @@ public final class RouterLimits {
 
     /** Measures the latency seen by a separate, well-behaved client. */
     private String measureLatency() throws IOException {
-        long[] nanos = new long[PROBE_REQUESTS];
+        long[] latencyNanos = new long[PROBE_REQUESTS];
         int errors = 0;
         String lastError = "";
         try (TestClient client = router.connect()) {
@@ -184,13 +185,15 @@ public final class RouterLimits {
                         throw error;
                     }
                 }
-                nanos[i] = System.nanoTime() - startNanos;
+                latencyNanos[i] = System.nanoTime() - startNanos;
             }
         }
-        Arrays.sort(nanos);
-        String summary = PROBE_REQUESTS + " requests from another client: p50 " + millis(nanos[PROBE_REQUESTS / 2])
-                + ", p99 " + millis(nanos[PROBE_REQUESTS * 99 / 100]) + ", max " + millis(nanos[PROBE_REQUESTS - 1]);
-        return errors == 0 ? summary : summary + ", **" + errors + " errors**, the last: " + lastError;
+        Arrays.sort(latencyNanos);
+        String summary =
+                PROBE_REQUESTS + " requests from another client: p50 " + formatMillis(latencyNanos[PROBE_REQUESTS / 2])
+                        + ", p99 " + formatMillis(latencyNanos[PROBE_REQUESTS * 99 / 100]) + ", max "
+                        + formatMillis(latencyNanos[PROBE_REQUESTS - 1]);
+        return errors == 0 ? summary : summary + ", **" + errors + " errors**, last error: " + lastError;
     }
 
     /** Measures latency while other clients request large replies without reading them. */
@@ -215,18 +218,18 @@ public final class RouterLimits {
             printRow("slow readers closed by the router", "" + readers.closedByServer());
         }
         awaitStableMemory();
-        printRow("after they disconnect", measureLatency());
+        printRow("after the slow readers disconnect", measureLatency());
     }
 
     /** Waits until memory use has not grown for two seconds. */
     private void awaitStableMemory() throws IOException {
         long peakBytes = 0;
-        for (int quiet = 0; quiet < 20; quiet++) {
+        for (int stablePolls = 0; stablePolls < 20; stablePolls++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
             long residentBytes = router.memory().residentBytes();
             if (residentBytes > peakBytes) {
                 peakBytes = residentBytes;
-                quiet = 0;
+                stablePolls = 0;
             }
         }
     }

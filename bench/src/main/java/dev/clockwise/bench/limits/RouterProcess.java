@@ -17,10 +17,10 @@ import java.util.concurrent.TimeoutException;
 /** Runs {@code clockwise up} as a child process in front of local Redis servers. Not thread-safe. */
 public final class RouterProcess implements AutoCloseable {
 
-    private static final String SERVING = "serving Redis clients on 127.0.0.1:";
+    private static final String READY_LINE_PREFIX = "serving Redis clients on 127.0.0.1:";
 
     private final Process process;
-    private final BufferedReader out;
+    private final BufferedReader stdout;
     private final int port;
 
     /**
@@ -31,9 +31,9 @@ public final class RouterProcess implements AutoCloseable {
      * @param options additional options for {@code up}
      * @throws IOException if the router exits during startup
      */
-    public RouterProcess(Path launcher, Path directory, List<Integer> ports, String... options) throws IOException {
+    public RouterProcess(Path launcher, Path directory, List<Integer> nodePorts, String... options) throws IOException {
         StringBuilder document = new StringBuilder("clockwise: 1\nepoch: 1\nplacement: { type: ring }\nnodes:\n");
-        for (int nodePort : ports) {
+        for (int nodePort : nodePorts) {
             document.append("  - { id: node-")
                     .append(nodePort)
                     .append(", address: \"redis://127.0.0.1:")
@@ -47,15 +47,15 @@ public final class RouterProcess implements AutoCloseable {
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        out = process.inputReader(StandardCharsets.UTF_8);
-        String line = out.readLine();
-        while (line != null && !line.startsWith(SERVING)) {
-            line = out.readLine();
+        stdout = process.inputReader(StandardCharsets.UTF_8);
+        String line = stdout.readLine();
+        while (line != null && !line.startsWith(READY_LINE_PREFIX)) {
+            line = stdout.readLine();
         }
         if (line == null) {
             throw new IOException(launcher + " up exited during startup");
         }
-        port = Integer.parseInt(line.substring(SERVING.length()).replaceFirst("[^0-9].*", ""));
+        port = Integer.parseInt(line.substring(READY_LINE_PREFIX.length()).replaceFirst("[^0-9].*", ""));
     }
 
     /** Returns the client port. */
@@ -88,6 +88,6 @@ public final class RouterProcess implements AutoCloseable {
             process.destroyForcibly().onExit().join();
             Thread.currentThread().interrupt();
         }
-        out.close();
+        stdout.close();
     }
 }

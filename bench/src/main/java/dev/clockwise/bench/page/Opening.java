@@ -18,7 +18,10 @@ public final class Opening {
 
     private static final int ROUNDS = 5;
 
-    /** Polls infrequently from within the page, so that waiting barely affects the trace. */
+    /**
+     * A script that waits for the animation to finish. It polls infrequently from within the page, so it barely affects
+     * the trace.
+     */
     private static final String AWAIT_ANIMATION_END =
             "new Promise(done => setInterval(() => document.querySelector('[data-done=true]') && done(), 500))";
 
@@ -35,35 +38,35 @@ public final class Opening {
             if (pages.contains("-picture")) {
                 browser.open(pages.get(0));
                 browser.eval(AWAIT_ANIMATION_END);
-                save(browser, "page.png");
+                saveScreenshot(browser, "page.png");
                 browser.open(pages.get(0) + "fleet");
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(50));
                 browser.await("document.querySelector('progress')?.position > 0.3");
-                save(browser, "fleet.png");
+                saveScreenshot(browser, "fleet.png");
                 return;
             }
-            System.out.println(
-                    "| page | frames | a frame, ms | longest task in motion, ms | longest task of all, ms |\n|---|--:|--:|--:|--:|");
+            System.out.println("| page | frames | CPU per frame (ms) | longest task during animation (ms) | longest"
+                    + " task overall (ms) |\n|---|--:|--:|--:|--:|");
             for (int round = 0; round < ROUNDS; round++) {
-                pages.forEach(page -> System.out.println(row(page, trace(browser, page))));
+                pages.forEach(page -> System.out.println(formatRow(page, recordTrace(browser, page))));
             }
         }
     }
 
-    private static void save(Chromium browser, String name) throws IOException {
+    private static void saveScreenshot(Chromium browser, String name) throws IOException {
         String png =
                 browser.call("Page.captureScreenshot", Map.of()).get("data").asString();
         Files.write(Path.of("docs", name), Base64.getDecoder().decode(png));
     }
 
-    private static List<JsonNode> trace(Chromium browser, String page) {
+    private static List<JsonNode> recordTrace(Chromium browser, String page) {
         browser.clearPageAndEvents();
         browser.call(
                 "Tracing.start", Map.of("categories", "-*,devtools.timeline,disabled-by-default-devtools.timeline"));
         browser.open(page);
         browser.eval(AWAIT_ANIMATION_END);
         browser.call("Tracing.end", Map.of());
-        browser.until(
+        browser.waitUntil(
                 "the trace is complete",
                 () -> !browser.events("Tracing.tracingComplete").isEmpty());
         return browser.events("Tracing.dataCollected").stream()
@@ -72,36 +75,36 @@ public final class Opening {
     }
 
     /**
-     * Formats a result row using thread CPU time. The "in motion" values cover the last five seconds, which excludes
-     * page load.
+     * Formats a result row using thread CPU time. All columns but the last cover only the final five seconds of the
+     * animation, which excludes page load.
      */
-    private static String row(String page, List<JsonNode> trace) {
-        List<JsonNode> frames = named(trace, "FireAnimationFrame");
-        JsonNode last = frames.get(frames.size() - 1);
-        long start = last.get("ts").asLong() - 5_000_000;
-        List<JsonNode> tasks = named(trace, "RunTask").stream()
-                .filter(task -> task.get("pid").equals(last.get("pid"))
-                        && task.get("tid").equals(last.get("tid")))
+    private static String formatRow(String page, List<JsonNode> trace) {
+        List<JsonNode> frames = eventsNamed(trace, "FireAnimationFrame");
+        JsonNode lastFrame = frames.get(frames.size() - 1);
+        long startMicros = lastFrame.get("ts").asLong() - 5_000_000;
+        List<JsonNode> tasks = eventsNamed(trace, "RunTask").stream()
+                .filter(task -> task.get("pid").equals(lastFrame.get("pid"))
+                        && task.get("tid").equals(lastFrame.get("tid")))
                 .toList();
-        long frameCount = millis(frames, start).getCount();
+        long frameCount = cpuMillisSince(frames, startMicros).getCount();
         return String.format(
                 Locale.ROOT,
                 "| %s | %d | %.1f | %.1f | %.1f |",
                 page,
                 frameCount,
-                millis(tasks, start).getSum() / (double) frameCount,
-                millis(tasks, start).getMax(),
-                millis(tasks, 0).getMax());
+                cpuMillisSince(tasks, startMicros).getSum() / (double) frameCount,
+                cpuMillisSince(tasks, startMicros).getMax(),
+                cpuMillisSince(tasks, 0).getMax());
     }
 
-    private static DoubleSummaryStatistics millis(List<JsonNode> events, long since) {
+    private static DoubleSummaryStatistics cpuMillisSince(List<JsonNode> events, long startMicros) {
         return events.stream()
-                .filter(event -> event.get("ts").asLong() >= since)
+                .filter(event -> event.get("ts").asLong() >= startMicros)
                 .mapToDouble(event -> event.path("tdur").asDouble(0) / 1000)
                 .summaryStatistics();
     }
 
-    private static List<JsonNode> named(List<JsonNode> trace, String name) {
+    private static List<JsonNode> eventsNamed(List<JsonNode> trace, String name) {
         return trace.stream()
                 .filter(event -> event.get("name").asString().equals(name))
                 .toList();

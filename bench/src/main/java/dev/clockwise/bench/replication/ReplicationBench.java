@@ -66,53 +66,60 @@ public final class ReplicationBench {
 
     private void run() throws Exception {
         Fleet unreplicated = startFleet(SERVERS);
-        Fleet replicated = replicate(startFleet(SERVERS));
+        Fleet replicated = enableReplication(startFleet(SERVERS));
         RedisServer single = closeLater(RedisServer.start());
         RedisServer primary = closeLater(RedisServer.start("--repl-diskless-sync-delay", "0"));
         closeLater(RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port())));
 
-        System.out.println("| who | command | pipeline | without a replica, commands a second | with one | ratio |");
+        System.out.println(
+                "| system | command | pipeline depth | commands/s without a replica | commands/s with a replica | ratio |");
         System.out.println("|---|---|--:|--:|--:|--:|");
-        for (int pipeline : List.of(16, 1)) {
-            LoadGenerator set = sets(pipeline, false);
+        for (int pipelineDepth : List.of(16, 1)) {
+            LoadGenerator setLoad = newSetLoad(pipelineDepth, false);
             SplittableRandom random = new SplittableRandom(1);
-            LoadGenerator get = new LoadGenerator(() -> "GET key:" + random.nextInt(KEYS), 2, pipeline, false);
-            compare(
+            LoadGenerator getLoad = new LoadGenerator(() -> "GET key:" + random.nextInt(KEYS), 2, pipelineDepth, false);
+            compareThroughput(
                     "Clockwise | SET",
-                    pipeline,
-                    set,
+                    pipelineDepth,
+                    setLoad,
                     unreplicated.router().port(),
-                    set,
+                    setLoad,
                     replicated.router().port());
-            compare(
+            compareThroughput(
                     "Clockwise | GET",
-                    pipeline,
-                    get,
+                    pipelineDepth,
+                    getLoad,
                     unreplicated.router().port(),
-                    get,
+                    getLoad,
                     replicated.router().port());
-            compare("Redis, with `WAIT 1` | SET", pipeline, set, single.port(), sets(pipeline, true), primary.port());
+            compareThroughput(
+                    "Redis, with `WAIT 1` | SET",
+                    pipelineDepth,
+                    setLoad,
+                    single.port(),
+                    newSetLoad(pipelineDepth, true),
+                    primary.port());
         }
         System.out.println();
         System.out.println(
                 "| after `kill -9` | reads | failed reads | failed writes | longest gap between writes, ms |");
         System.out.println("|---|--:|--:|--:|--:|");
         for (int victim = 0; victim < Math.min(rounds, SERVERS); victim++) {
-            failOver(replicated, "server " + (victim + 1), List.of(victim));
+            measureFailover(replicated, "server " + (victim + 1), List.of(victim));
         }
         Fleet zoned = startFleet(2 * ZONES);
-        replicate(
+        enableReplication(
                 zoned,
                 "--zone",
                 IntStream.range(0, 2 * ZONES)
                         .mapToObj(i -> "node-" + zoned.servers().get(i).port() + "=zone" + i % ZONES)
                         .collect(Collectors.joining(",")));
         for (int zone = 0; zone < Math.min(rounds, ZONES); zone++) {
-            failOver(zoned, "zone " + (zone + 1), List.of(zone, zone + ZONES));
+            measureFailover(zoned, "zone " + (zone + 1), List.of(zone, zone + ZONES));
         }
     }
 
-    private Fleet replicate(Fleet fleet, String... options) throws IOException, InterruptedException {
+    private Fleet enableReplication(Fleet fleet, String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of(launcher.toString(), "move", "-t", fleet.topology().toString(), "--replicas", "2", "--yes"));
         command.addAll(List.of(options));
@@ -126,9 +133,10 @@ public final class ReplicationBench {
         return fleet;
     }
 
-    private static LoadGenerator sets(int pipeline, boolean wait) {
+    private static LoadGenerator newSetLoad(int pipelineDepth, boolean waitForReplica) {
         SplittableRandom random = new SplittableRandom(1);
-        return new LoadGenerator(() -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipeline, wait);
+        return new LoadGenerator(
+                () -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipelineDepth, waitForReplica);
     }
 
     private Fleet startFleet(int size) throws IOException, InterruptedException {
@@ -144,15 +152,15 @@ public final class ReplicationBench {
     }
 
     /** Prints the median throughput of both setups and their ratio, after one warmup round. */
-    private void compare(
+    private void compareThroughput(
             String label,
-            int pipeline,
+            int pipelineDepth,
             LoadGenerator baseline,
             int baselinePort,
             LoadGenerator replicated,
             int replicatedPort)
             throws IOException {
-        int commands = pipeline == 1 ? 50_000 : 500_000;
+        int commands = pipelineDepth == 1 ? 50_000 : 500_000;
         double[][] results = new double[3][rounds];
         for (int round = -1; round < rounds; round++) {
             int index = Math.max(0, round);
@@ -164,7 +172,7 @@ public final class ReplicationBench {
                 Locale.ROOT,
                 "| %s | %d | %,.0f | %,.0f | %.2f |%n",
                 label,
-                pipeline,
+                pipelineDepth,
                 median(results[0]),
                 median(results[1]),
                 median(results[2]));
@@ -178,13 +186,13 @@ public final class ReplicationBench {
     /**
      * Kills servers while one client is reading and another is writing, prints the impact, and restarts the servers.
      */
-    private void failOver(Fleet fleet, String name, List<Integer> victims) throws Exception {
+    private void measureFailover(Fleet fleet, String name, List<Integer> victims) throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
-        Executor thread = task -> new Thread(task).start();
+        Executor threadPerTask = task -> new Thread(task).start();
         CompletableFuture<long[]> reads =
-                CompletableFuture.supplyAsync(() -> probe(fleet, "GET", "", deadlineNanos), thread);
+                CompletableFuture.supplyAsync(() -> probe(fleet, "GET", "", deadlineNanos), threadPerTask);
         CompletableFuture<long[]> writes =
-                CompletableFuture.supplyAsync(() -> probe(fleet, "SET", " v", deadlineNanos), thread);
+                CompletableFuture.supplyAsync(() -> probe(fleet, "SET", " v", deadlineNanos), threadPerTask);
         Thread.sleep(1000);
         victims.forEach(victim -> fleet.servers().get(victim).process().destroyForcibly());
         System.out.printf(

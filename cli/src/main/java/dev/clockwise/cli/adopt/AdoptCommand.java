@@ -58,7 +58,7 @@ public final class AdoptCommand implements Callable<Integer> {
             names = "--out",
             paramLabel = "FILE",
             description = "Output file, written as JSON if its name ends in .json (default: YAML on standard output).")
-    private @Nullable Path out;
+    private @Nullable Path outputFile;
 
     public AdoptCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -66,30 +66,30 @@ public final class AdoptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NamedTopology named = NamedTopology.read(document);
-        Topology adopted = BusyIndicator.run(terminal, "adopting", () -> Adoption.of(named.topology()));
-        String confirmation = "every key keeps its node (" + verifySameOwners(named.topology(), adopted) + ")";
-        Revision next = named.revision().then(adopted).withTopology(adopted);
+        NamedTopology input = NamedTopology.read(document);
+        Topology adopted = BusyIndicator.run(terminal, "adopting", () -> Adoption.of(input.topology()));
+        String confirmation = "every key keeps its node (" + verifySameOwners(input.topology(), adopted) + ")";
+        Revision next = input.revision().then(adopted).withTopology(adopted);
         if (!next.replicationFits()) {
             throw new CliException(
-                    named.name() + " is replicated, so its placement can only be changed by a move: adopt a copy"
+                    input.name() + " is replicated, so its placement can only be changed by a move: adopt a copy"
                             + " without the replication section and pass the result to clockwise move; nothing was written");
         }
-        if (out == null) {
+        if (outputFile == null) {
             terminal.out().print(TopologyDocument.write(next, DocumentFormat.YAML));
             terminal.printErr(confirmation);
             return ExitCodes.OK;
         }
-        OutputFiles.writeTopology(document.files(), "--out", out, next);
+        OutputFiles.writeTopology(document.files(), "--out", outputFile, next);
         terminal.println(confirmation);
-        terminal.println("written to " + out + ": " + describe(adopted));
+        terminal.println("written to " + outputFile + ": " + describe(adopted));
         return ExitCodes.OK;
     }
 
     /** Verifies that no key changes owner, and returns a description of the verification method. */
     private String verifySameOwners(Topology before, Topology after) {
-        Placement left = TopologyOptions.place(terminal, before);
-        Placement right = TopologyOptions.place(terminal, after);
+        Placement left = TopologyOptions.buildPlacement(terminal, before);
+        Placement right = TopologyOptions.buildPlacement(terminal, after);
         Optional<Boolean> exact = Difference.isExact(left, right)
                 ? Optional.of(Difference.between(left, right).share().isZero())
                 : Adoption.haveSameOwners(left, right);

@@ -57,7 +57,7 @@ public final class AuditCommand extends ReportCommand {
             paramLabel = "FILE",
             description = "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY"
                     + " (default: the topology of a local clockwise up).")
-    private TopologyLocation topologyName = TopologyLocation.UNSET;
+    private TopologyLocation location = TopologyLocation.UNSET;
 
     @Option(
             names = "--budget",
@@ -80,7 +80,7 @@ public final class AuditCommand extends ReportCommand {
     private boolean trustFile;
 
     @Mixin
-    private NodeTlsOptions trust = new NodeTlsOptions();
+    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
 
     public AuditCommand(Terminal terminal) {
         super(terminal);
@@ -88,14 +88,14 @@ public final class AuditCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        topologyName = topologyName.orLocal(terminal);
+        location = location.orLocalDefault(terminal);
         int maxKeysPerServer = NumericOptions.parseInt("--budget", budget, 1, 1_000_000_000, "1000000");
-        if (topologyName.isCluster()) {
+        if (location.isCluster()) {
             throw new CliException("audit does not support cluster://, because Redis Cluster rejects keys sent to the"
                     + " wrong node: use clockwise check");
         }
         checkOptions();
-        Revision revision = topologyName.read();
+        Revision revision = location.read();
         if (remove && revision.state() != Revision.State.PLAIN) {
             throw new CliException(
                     "--remove would delete keys copied by the move in progress (version " + revision.version() + " is "
@@ -105,22 +105,23 @@ public final class AuditCommand extends ReportCommand {
             requireRepairable(revision);
         }
         Topology topology = revision.topology();
-        TopologyOptions.requireActive(topology);
-        Placement placement = TopologyOptions.place(terminal, topology);
+        TopologyOptions.requireActiveNode(topology);
+        Placement placement = TopologyOptions.buildPlacement(terminal, topology);
         try (Audit audit = BusyIndicator.run(
                 terminal,
                 "scanning the nodes",
-                () -> Audit.run(revision, placement, maxKeysPerServer, trust::applyTo))) {
+                () -> Audit.run(revision, placement, maxKeysPerServer, tlsOptions::applyTo))) {
             AuditReport report = new AuditReport(
-                    topologyName.toString(), revision, maxKeysPerServer, audit.counts(), audit.divergence());
+                    location.toString(), revision, maxKeysPerServer, audit.serverResults(), audit.divergence());
             printUnlessJson(() -> AuditText.print(report, terminal));
             report.problems().forEach(terminal::warn);
-            Repair.Outcome repaired =
-                    repair && report.divergence().differing() > 0 ? repair(audit, report) : new Repair.Outcome(0, null);
-            StrayKeyRemoval.Outcome outcome = remove && report.stray() > 0 && repaired.stopReason() == null
-                    ? remove(audit, revision, report)
+            Repair.Outcome repaired = repair && report.divergence().differing() > 0
+                    ? repairReplicas(audit, report)
+                    : new Repair.Outcome(0, null);
+            StrayKeyRemoval.Outcome removal = remove && report.strayKeys() > 0 && repaired.stopReason() == null
+                    ? removeStrayKeys(audit, revision, report)
                     : new StrayKeyRemoval.Outcome(0, 0, null);
-            return finish(report, outcome, repaired);
+            return finish(report, removal, repaired);
         }
     }
 
@@ -146,24 +147,24 @@ public final class AuditCommand extends ReportCommand {
             throw new CliException(
                     option + " needs confirmation, but standard input is not a terminal: add --yes" + errorSuffix);
         }
-        Path file = topologyName.file();
+        Path file = location.file();
         if (modifiesData && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
             throw new CliException(option + " requires a regular file (was " + file
                     + "): specify the topology file that the routers serve" + errorSuffix);
         }
     }
 
-    private StrayKeyRemoval.Outcome remove(Audit audit, Revision revision, AuditReport report) {
-        try (Store store = Stores.open(topologyName.withSecrets())) {
-            return audit.removal(() -> isStillStored(store, revision), trustFile)
+    private StrayKeyRemoval.Outcome removeStrayKeys(Audit audit, Revision revision, AuditReport report) {
+        try (Store store = Stores.open(location.withSecrets())) {
+            return audit.prepareRemoval(() -> isStillStored(store, revision), trustFile)
                     .run(() -> confirmRemoval(report));
         }
     }
 
-    private Repair.Outcome repair(Audit audit, AuditReport report) {
+    private Repair.Outcome repairReplicas(Audit audit, AuditReport report) {
         Divergence divergence = report.divergence();
-        try (Store store = Stores.open(topologyName.withSecrets())) {
-            return audit.repair().run(() -> isStillStored(store, report.revision()), trustFile, () -> {
+        try (Store store = Stores.open(location.withSecrets())) {
+            return audit.prepareRepair().run(() -> isStillStored(store, report.revision()), trustFile, () -> {
                 if (divergence.missingAtPrimary() > 0) {
                     terminal.warn(AuditText.missingAtPrimaryWarning(divergence));
                 }
@@ -190,13 +191,13 @@ public final class AuditCommand extends ReportCommand {
     }
 
     private boolean confirmRemoval(AuditReport report) {
-        if (report.onlyCopies() > 0) {
+        if (report.strayKeysMissingOnOwner() > 0) {
             terminal.warn(AuditText.onlyCopyWarning(report));
         }
-        return yes || terminal.confirm("Delete " + Formatting.plural(report.stray(), "stray key") + "?");
+        return yes || terminal.confirm("Delete " + Formatting.plural(report.strayKeys(), "stray key") + "?");
     }
 
-    private int finish(AuditReport report, StrayKeyRemoval.Outcome outcome, Repair.Outcome repaired) {
+    private int finish(AuditReport report, StrayKeyRemoval.Outcome removal, Repair.Outcome repaired) {
         if (!json && report.divergence().differing() > 0 && repaired.stopReason() == null) {
             terminal.printIgnoringBrokenPipe(() -> terminal.println(
                     repair
@@ -205,27 +206,27 @@ public final class AuditCommand extends ReportCommand {
         }
         if (json) {
             terminal.printIgnoringBrokenPipe(
-                    () -> Json.write(terminal.out(), out -> AuditJson.write(report, outcome, repaired, out)));
-        } else if (report.stray() > 0 && !remove) {
+                    () -> Json.write(terminal.out(), out -> AuditJson.write(report, removal, repaired, out)));
+        } else if (report.strayKeys() > 0 && !remove) {
             terminal.printIgnoringBrokenPipe(() -> terminal.println(
                     report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
-        } else if (report.stray() > 0 && outcome.stopReason() == null && repaired.stopReason() == null) {
-            terminal.printIgnoringBrokenPipe(() -> AuditText.printRemoval(report, outcome, terminal));
+        } else if (report.strayKeys() > 0 && removal.stopReason() == null && repaired.stopReason() == null) {
+            terminal.printIgnoringBrokenPipe(() -> AuditText.printRemoval(report, removal, terminal));
         }
         if (repaired.stopReason() != null) {
             throw new CliException(
                     repaired.stopReason() + "; " + Formatting.plural(repaired.repaired(), "key was", "keys were")
                             + " repaired before the command stopped");
         }
-        if (outcome.stopReason() != null) {
+        if (removal.stopReason() != null) {
             throw new CliException(
-                    outcome.stopReason() + "; " + Formatting.plural(outcome.removed(), "key was", "keys were")
+                    removal.stopReason() + "; " + Formatting.plural(removal.removed(), "key was", "keys were")
                             + " removed before the command stopped");
         }
         if (!report.problems().isEmpty()) {
             return ExitCodes.ERROR;
         }
-        boolean clean = outcome.gone() == report.stray()
+        boolean clean = removal.gone() == report.strayKeys()
                 && repaired.repaired() == report.divergence().differing();
         return report.isComplete() && clean ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }

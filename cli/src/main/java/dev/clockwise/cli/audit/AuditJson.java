@@ -11,36 +11,36 @@ import dev.clockwise.topology.json.Json;
 final class AuditJson {
     private AuditJson() {}
 
-    static void write(AuditReport report, StrayKeyRemoval.Outcome outcome, Repair.Outcome repair, Json json) {
+    static void write(AuditReport report, StrayKeyRemoval.Outcome removal, Repair.Outcome repair, Json json) {
         json.text("name", report.name())
                 .number("epoch", report.epoch())
-                .number("budget", report.budget())
-                .flag("complete", report.isComplete())
-                .number("seen", report.seen())
-                .number("stray", report.stray())
-                .number("onlyCopies", report.onlyCopies())
-                .number("removed", outcome.removed())
-                .text("stopped", repair.stopReason() == null ? outcome.stopReason() : repair.stopReason())
+                .number("budget", report.maxKeysPerServer())
+                .bool("complete", report.isComplete())
+                .number("seen", report.scannedKeys())
+                .number("stray", report.strayKeys())
+                .number("onlyCopies", report.strayKeysMissingOnOwner())
+                .number("removed", removal.removed())
+                .text("stopped", repair.stopReason() == null ? removal.stopReason() : repair.stopReason())
                 .objects("servers", report.servers(), server -> writeServer(server, json));
         json.objectOrNull(
                 "copies",
                 report.isReplicated() ? report.divergence() : null,
-                copies -> writeDivergence(copies, repair, json));
+                divergence -> writeDivergence(divergence, repair, json));
         ReplicationStatus.write(report.revision(), json);
     }
 
-    private static void writeDivergence(Divergence copies, Repair.Outcome repair, Json json) {
-        json.number("compared", copies.compared())
-                .number("differing", copies.differing())
-                .number("missingAtPrimary", copies.missingAtPrimary())
-                .number("unconfirmed", copies.unconfirmed())
+    private static void writeDivergence(Divergence divergence, Repair.Outcome repair, Json json) {
+        json.number("compared", divergence.compared())
+                .number("differing", divergence.differing())
+                .number("missingAtPrimary", divergence.missingAtPrimary())
+                .number("unconfirmed", divergence.unconfirmed())
                 .number("repaired", repair.repaired())
-                .array("examples", copies.examples(), json::text);
+                .array("examples", divergence.examples(), json::text);
     }
 
     private static void writeServer(Audit.ServerResult server, Json json) {
         json.array("ids", server.ids(), json::text)
-                .flag("complete", server.complete())
+                .bool("complete", server.complete())
                 .number("seen", server.seen())
                 .number("stray", server.stray())
                 .number("onlyCopies", server.onlyCopies())

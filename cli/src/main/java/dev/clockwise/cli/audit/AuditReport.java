@@ -11,7 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** The results of an audit, before any removal or repair. */
-record AuditReport(String name, Revision revision, int budget, List<ServerResult> servers, Divergence divergence) {
+record AuditReport(
+        String name, Revision revision, int maxKeysPerServer, List<ServerResult> servers, Divergence divergence) {
 
     long epoch() {
         return revision.topology().epoch();
@@ -40,16 +41,16 @@ record AuditReport(String name, Revision revision, int budget, List<ServerResult
     }
 
     /** Returns the number of keys scanned. */
-    long seen() {
+    long scannedKeys() {
         return servers.stream().mapToLong(ServerResult::seen).sum();
     }
 
-    long stray() {
+    long strayKeys() {
         return servers.stream().mapToLong(ServerResult::stray).sum();
     }
 
     /** Returns the number of stray keys that do not also exist on their owner. */
-    long onlyCopies() {
+    long strayKeysMissingOnOwner() {
         return servers.stream().mapToLong(ServerResult::onlyCopies).sum();
     }
 

@@ -28,15 +28,16 @@ final class AuditText {
         }
         table.print(terminal);
         terminal.println();
-        terminal.println(Styled.bold(Formatting.plural(report.stray(), "stray key") + " among "
-                + Formatting.plural(report.seen(), "key") + " (counted)"));
+        terminal.println(Styled.bold(Formatting.plural(report.strayKeys(), "stray key") + " among "
+                + Formatting.plural(report.scannedKeys(), "key") + " (counted)"));
         if (report.exceedsBudget()) {
             terminal.println("The scan is incomplete: "
                     + (report.problems().isEmpty()
-                            ? "raise --budget (was " + Formatting.plural(report.budget(), "key") + " on each server)."
+                            ? "raise --budget (was " + Formatting.plural(report.maxKeysPerServer(), "key")
+                                    + " on each server)."
                             : Formatting.plural(report.problems().size(), "server") + " could not be read."));
         }
-        if (report.stray() > 0) {
+        if (report.strayKeys() > 0) {
             terminal.println((report.isReplicated()
                             ? "A stray key is stored on a node that is neither its primary nor a replica."
                             : "A stray key is stored on a node that does not own it.")
@@ -76,15 +77,15 @@ final class AuditText {
     }
 
     static String onlyCopyWarning(AuditReport report) {
-        return "warning: " + Formatting.plural(report.onlyCopies(), "stray key is", "stray keys are")
+        return "warning: " + Formatting.plural(report.strayKeysMissingOnOwner(), "stray key is", "stray keys are")
                 + " missing from the owning node, so removal deletes the only copy permanently";
     }
 
     static void printRemoval(AuditReport report, StrayKeyRemoval.Outcome outcome, Terminal terminal) {
         terminal.println(Styled.bold("Removed " + Formatting.plural(outcome.removed(), "key") + "."));
-        if (outcome.gone() < report.stray()) {
+        if (outcome.gone() < report.strayKeys()) {
             terminal.println(
-                    Formatting.plural(report.stray() - outcome.gone(), "stray key remains", "stray keys remain")
+                    Formatting.plural(report.strayKeys() - outcome.gone(), "stray key remains", "stray keys remain")
                             + ": run the audit again later.");
         }
     }

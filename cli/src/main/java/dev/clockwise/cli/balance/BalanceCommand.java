@@ -48,15 +48,15 @@ public final class BalanceCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        Placement placement = topology.place(terminal);
-        KeyBalance counter = null;
+        Placement placement = topology.buildPlacement(terminal);
+        KeyBalance keyCounts = null;
         if (keyFile != null) {
-            OwnerCounter tally = new OwnerCounter(placement);
-            KeyReader.count(KeySource.of(keyFile, raw), terminal, KeyReader.defaultThreads(), tally);
-            counter = tally.balance();
+            OwnerCounter ownerCounter = new OwnerCounter(placement);
+            KeyReader.count(KeySource.of(keyFile, raw), terminal, KeyReader.defaultThreads(), ownerCounter);
+            keyCounts = ownerCounter.balance();
         }
         Balance balance = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
-        BalanceReport report = new BalanceReport(placement.topology(), balance, counter);
+        BalanceReport report = new BalanceReport(placement.topology(), balance, keyCounts);
         print(() -> BalanceText.print(report, terminal), report::write);
         if (placement.ownership().nodes().isEmpty()) {
             terminal.out().flush();

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code balance}.
  *
  * @param shares the balance over all possible keys
- * @param counted the per-node counts of the user's keys; null without {@code --keys}
+ * @param keyCounts the per-node counts of the user's keys; null without {@code --keys}
  */
 record BalanceReport(
-        Topology topology, Balance shares, @Nullable KeyBalance counted) {
+        Topology topology, Balance shares, @Nullable KeyBalance keyCounts) {
 
     void write(Json json) {
         json.objects("nodes", shares.nodes(), nodeShare -> writeNode(nodeShare.node(), nodeShare.share(), json))
                 .balance(shares);
-        if (counted != null) {
-            json.object("counted", () -> json.number("keys", counted.keys()).balance(counted.balance()));
+        if (keyCounts != null) {
+            json.object("counted", () -> json.number("keys", keyCounts.keys()).balance(keyCounts.balance()));
         }
     }
 
@@ -29,6 +29,6 @@ record BalanceReport(
         json.text("id", node.id())
                 .weight("weight", node.weight())
                 .share(share)
-                .count("keys", counted == null ? null : counted.keysOf(node.id()));
+                .numberOrNull("keys", keyCounts == null ? null : keyCounts.keysOf(node.id()));
     }
 }

@@ -20,14 +20,14 @@ final class BalanceText {
                 + report.topology().epoch()));
         table(report).print(terminal);
         terminal.println(summary(report.shares()));
-        if (report.counted() != null) {
-            terminal.println(summary(report.counted().balance()) + " over "
-                    + Formatting.plural(report.counted().keys(), "key"));
+        if (report.keyCounts() != null) {
+            terminal.println(summary(report.keyCounts().balance()) + " over "
+                    + Formatting.plural(report.keyCounts().keys(), "key"));
         }
     }
 
     private static TextTable table(BalanceReport report) {
-        TextTable table = report.counted() == null
+        TextTable table = report.keyCounts() == null
                 ? new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
                 : new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
         double largest = report.shares().nodes().stream()
@@ -40,9 +40,9 @@ final class BalanceText {
                     nodeShare.share().toPercent(2),
                     nodeShare.ideal().toPercent(2),
                     nodeShare.node().isActive() ? Formatting.ratio(nodeShare.ratio()) : "drained"));
-            if (report.counted() != null) {
+            if (report.keyCounts() != null) {
                 cells.add(Formatting.count(
-                        report.counted().keysOf(nodeShare.node().id())));
+                        report.keyCounts().keysOf(nodeShare.node().id())));
             }
             cells.add(Bars.of(nodeShare.share().toDouble() / largest, 30));
             table.addRow(cells.toArray(String[]::new));

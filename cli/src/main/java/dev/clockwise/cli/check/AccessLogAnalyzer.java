@@ -30,7 +30,7 @@ final class AccessLogAnalyzer {
     /** Size of the sketch of (prefix, node) pairs. Limits the error to 0.005 %. */
     private static final int BY_NODE_SKETCH_ENTRIES = 1 << 16;
 
-    /** Gives a standard error of 0.3 % for the distinct key count, using 64 KB. */
+    /** Precision of the distinct key sketch. This value gives a standard error of 0.3 % and uses 64 KB. */
     private static final int DISTINCT_PRECISION = 16;
 
     /** A key or prefix is reported only if its count exceeds the total divided by this value. */
@@ -39,13 +39,13 @@ final class AccessLogAnalyzer {
     private static final int MAX_REPORTED = 5;
 
     private final Placement placement;
-    private final PrefixExtractor prefixes;
-    private final Map<String, long[]> counts = new HashMap<>();
+    private final PrefixExtractor prefixExtractor;
+    private final Map<String, long[]> accessesByNode = new HashMap<>();
     private final UltraLogLog distinct = UltraLogLog.create(DISTINCT_PRECISION);
     private final ItemsSketch<SketchKey> heavyKeys = new ItemsSketch<>(SKETCH_ENTRIES);
     /**
-     * Counts the hashed parts of keys (their hash tags). If hash tags are disabled, this sketch and the next are the
-     * same objects as the whole-key sketches.
+     * Counts the distinct hashed parts of keys (their hash tags). If hash tags are disabled, this field and
+     * {@code heavyParts} refer to the whole-key sketches.
      */
     private final UltraLogLog distinctParts;
 
@@ -56,7 +56,7 @@ final class AccessLogAnalyzer {
 
     AccessLogAnalyzer(Placement placement) {
         this.placement = placement;
-        this.prefixes = new PrefixExtractor(placement.keyHash());
+        this.prefixExtractor = new PrefixExtractor(placement.keyHash());
         boolean isTagged = placement.keyHash().tag() != null
                 || !placement.keyHash().tagPrefixes().isEmpty();
         this.distinctParts = isTagged ? UltraLogLog.create(DISTINCT_PRECISION) : distinct;
@@ -66,7 +66,7 @@ final class AccessLogAnalyzer {
     /** Records one access to the key in the given byte range. */
     void add(byte[] bytes, int offset, int length) {
         Node owner = placement.owner(bytes, offset, length);
-        counts.computeIfAbsent(owner.id(), id -> new long[1])[0]++;
+        accessesByNode.computeIfAbsent(owner.id(), id -> new long[1])[0]++;
         accesses++;
         SketchKey key = SketchKey.of(bytes, offset, length, owner);
         distinct.add(key.hash());
@@ -74,7 +74,7 @@ final class AccessLogAnalyzer {
         if (heavyParts != heavyKeys) {
             addHashedPart(bytes, offset, length, owner);
         }
-        prefixes.forEach(bytes, offset, length, part -> {
+        prefixExtractor.forEach(bytes, offset, length, part -> {
             SketchKey prefix = SketchKey.of(bytes, part.offset(), part.length(), Node.NONE);
             heavyPrefixes.update(prefix);
             prefixesByNode.update(prefix.withNode(owner));
@@ -96,7 +96,7 @@ final class AccessLogAnalyzer {
     /** Returns the statistics for the accesses recorded so far. */
     AccessLogReport report(Balance placementBalance) {
         Map<String, Share> shares = new HashMap<>();
-        counts.forEach((id, count) -> shares.put(id, Share.of(count[0], accesses)));
+        accessesByNode.forEach((id, count) -> shares.put(id, Share.of(count[0], accesses)));
         List<HeavyKey> keys = heaviest(heavyKeys);
         long distinctKeys = estimate(distinct, accesses);
         return new AccessLogReport(

@@ -30,11 +30,11 @@ final class BalanceCheck implements Check {
                     ? "set points: " + best.points() + trialResult + ", or " + remedy
                     : "even " + Formatting.count(best.points()) + " points are too few" + trialResult + ": " + remedy;
         }
-        Balance.NodeShare fullest = input.fullest();
+        Balance.NodeShare mostLoaded = input.mostLoaded();
         String description = "max/mean " + Formatting.ratio(maxOverMean) + " ("
-                + input.balance().method() + "): node " + fullest.node().quotedId() + " has "
-                + Formatting.percent(fullest.share()) + ", but its target share is "
-                + Formatting.percent(fullest.ideal());
+                + input.balance().method() + "): node " + mostLoaded.node().quotedId() + " has "
+                + Formatting.percent(mostLoaded.share()) + ", but its target share is "
+                + Formatting.percent(mostLoaded.ideal());
         return List.of(new CheckFinding(name, description, maxOverMean.toDouble(), input.balanceLimit(), remedy));
     }
 }

@@ -12,7 +12,7 @@ import java.util.Map;
 /** Simulates a topology change so that a finding can report how many keys would move. */
 final class ChangeSimulator {
 
-    /** This sample size estimates a share to within 0.3 percentage points at 95 % confidence. */
+    /** Number of sample keys, enough to estimate a share to within 0.3 percentage points at 95 % confidence. */
     private static final int SAMPLE_KEYS = 100_000;
 
     private ChangeSimulator() {}

@@ -91,7 +91,7 @@ public final class CheckCommand extends ReportCommand {
     private List<String> accepted = List.of();
 
     @Mixin
-    private LoadOptions routers = new LoadOptions();
+    private LoadOptions loadOptions = new LoadOptions();
 
     @Mixin
     private RawOption raw = new RawOption();
@@ -107,23 +107,24 @@ public final class CheckCommand extends ReportCommand {
         BigDecimal utilizationPercent = NumericOptions.parseDecimal("--utilization", utilization, 0, 100, "70");
         NamedTopology named = topology.read(terminal);
         Map<String, BigDecimal> sizeById = NodeValues.parse("--size", sizes, named.topology());
-        Map<String, BigDecimal> loadById =
-                routers.isGiven() ? measureLoad(named.topology()) : NodeValues.parse("--load", load, named.topology());
+        Map<String, BigDecimal> loadById = loadOptions.isGiven()
+                ? measureLoad(named.topology())
+                : NodeValues.parse("--load", load, named.topology());
         if (!load.isEmpty()) {
             NodeValues.requireAll("--load", loadById, named.topology());
         }
-        Placement placement = TopologyOptions.place(terminal, named.topology());
+        Placement placement = TopologyOptions.buildPlacement(terminal, named.topology());
         Balance shares = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
         AccessLogReport accesses =
                 accessLog == null ? null : analyzeAccessLog(KeySource.of(accessLog, raw), placement, shares);
         CheckInput input = new CheckInput(
                 topology.toArguments(), placement, shares, maxBalance, utilizationPercent, sizeById, accesses, null);
-        TopologyLocation name = topology.location();
+        TopologyLocation location = topology.location();
         CheckReport report = BusyIndicator.run(
                 terminal,
                 "checking",
-                () -> name != null && name.isCluster()
-                        ? CheckReport.ofCluster(name, input.withLoad(loadById), acceptedFindings)
+                () -> location != null && location.isCluster()
+                        ? CheckReport.ofCluster(location, input.withLoad(loadById), acceptedFindings)
                         : CheckReport.of(named, input.withLoad(loadById), acceptedFindings));
         print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
         return report.unacceptedCount() == 0 ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
@@ -138,9 +139,9 @@ public final class CheckCommand extends ReportCommand {
             throw new CliException("--load and --admin are mutually exclusive");
         }
         Map<String, BigDecimal> rates = new LinkedHashMap<>();
-        MeasuredLoad measured = routers.measure(servedTopology, terminal);
+        MeasuredLoad measured = loadOptions.measure(servedTopology, terminal);
         measured.hotKeyWarning().ifPresent(terminal::warn);
-        measured.nodes()
+        measured.ratesByNode()
                 .forEach((id, rate) -> rates.put(id, BigDecimal.valueOf(Math.max(1, Math.round(100 * rate)), 2)));
         return rates;
     }
@@ -158,12 +159,12 @@ public final class CheckCommand extends ReportCommand {
     }
 
     private AccessLogReport analyzeAccessLog(KeySource source, Placement placement, Balance shares) {
-        AccessLogAnalyzer counter = new AccessLogAnalyzer(placement);
-        KeyReader.read(source, terminal, counter::add);
-        if (counter.accesses() == 0) {
+        AccessLogAnalyzer analyzer = new AccessLogAnalyzer(placement);
+        KeyReader.read(source, terminal, analyzer::add);
+        if (analyzer.accesses() == 0) {
             throw new CliException(
                     source.name("key file") + " contains no keys: specify an access log with one key per line");
         }
-        return counter.report(shares);
+        return analyzer.report(shares);
     }
 }

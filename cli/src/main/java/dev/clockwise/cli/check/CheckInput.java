@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxBalance the highest acceptable max/mean ratio
  * @param utilization the current node utilization, in percent
  * @param sizes relative node capacities by id; empty without {@code --size}
- * @param keys the access log statistics; null without {@code --keys}
+ * @param accessLog the access log statistics; null without {@code --keys}
  * @param load the measured load; null without {@code --load}
  */
 record CheckInput(
@@ -36,13 +36,13 @@ record CheckInput(
         BigDecimal maxBalance,
         BigDecimal utilization,
         Map<String, BigDecimal> sizes,
-        @Nullable AccessLogReport keys,
+        @Nullable AccessLogReport accessLog,
         @Nullable LoadReport load) {
 
     /** Returns a copy with the given load by node id. An empty map means that load was not measured. */
     CheckInput withLoad(Map<String, BigDecimal> measured) {
         LoadReport report = measured.isEmpty() ? null : LoadReport.of(this, measured);
-        return new CheckInput(topologyArguments, placement, balance, maxBalance, utilization, sizes, keys, report);
+        return new CheckInput(topologyArguments, placement, balance, maxBalance, utilization, sizes, accessLog, report);
     }
 
     Topology topology() {
@@ -50,15 +50,15 @@ record CheckInput(
     }
 
     /** Returns the active nodes and their shares, sorted by id. */
-    List<Balance.NodeShare> active() {
+    List<Balance.NodeShare> activeShares() {
         return balance.nodes().stream()
                 .filter(nodeShare -> nodeShare.node().isActive())
                 .toList();
     }
 
     /** Returns the active node with the highest ratio of actual share to target share. */
-    Balance.NodeShare fullest() {
-        return Collections.max(active(), Comparator.comparing(Balance.NodeShare::ratio));
+    Balance.NodeShare mostLoaded() {
+        return Collections.max(activeShares(), Comparator.comparing(Balance.NodeShare::ratio));
     }
 
     /** Returns {@link #maxBalance} as an exact fraction. */
@@ -77,7 +77,7 @@ record CheckInput(
     }
 
     /** Returns whether weights determine the shares. They do not for jump or for manually assigned points. */
-    boolean hasWeights() {
+    boolean usesWeights() {
         PlacementRule rule = topology().rule();
         boolean hasManualPoints =
                 rule.spaceOfGivenPoints().isPresent() && Planner.of(rule).isEmpty();
@@ -91,8 +91,9 @@ record CheckInput(
 
     /** Returns a function from a node to the fraction of total load it should receive, based on its {@link #size}. */
     Function<Node, Share> targetShares() {
-        Share totalSize = toFraction(
-                active().stream().map(nodeShare -> size(nodeShare.node())).reduce(BigDecimal.ZERO, BigDecimal::add));
+        Share totalSize = toFraction(activeShares().stream()
+                .map(nodeShare -> size(nodeShare.node()))
+                .reduce(BigDecimal.ZERO, BigDecimal::add));
         return node -> toFraction(size(node)).over(totalSize);
     }
 

@@ -30,12 +30,12 @@ final class CheckJson {
                                 topology.placementFingerprint().toString()));
         json.object("balance", () -> json.balance(report.input().balance()));
         json.objects("findings", report.findings(), this::writeFinding).number("count", report.unacceptedCount());
-        json.objectOrNull("keys", report.input().keys(), this::writeKeys);
+        json.objectOrNull("keys", report.input().accessLog(), this::writeKeys);
         json.objectOrNull("load", report.input().load(), this::writeLoad);
         json.array("hints", report.hints(), json::text);
         json.objects(
                 "zoneLoss",
-                report.zones(),
+                report.zoneLosses(),
                 loss -> json.text("zone", loss.zone())
                         .number("nodes", loss.nodes())
                         .number("unavailableShare", loss.unavailable())
@@ -45,7 +45,7 @@ final class CheckJson {
 
     private void writeFinding(CheckFinding finding) {
         json.text("name", finding.name().toString())
-                .flag("accepted", report.isAccepted(finding))
+                .bool("accepted", report.isAccepted(finding))
                 .text("found", finding.description());
         Double value = finding.value();
         if (value == null) {
@@ -75,7 +75,7 @@ final class CheckJson {
         json.objects(name, heavyKeys, heavyKey -> {
             byte[] bytes = heavyKey.key().leadingBytes();
             json.key(bytes, 0, bytes.length)
-                    .flag("cut", heavyKey.key().isTruncated())
+                    .bool("cut", heavyKey.key().isTruncated())
                     .number("least", heavyKey.minCount())
                     .number("most", heavyKey.maxCount())
                     .number("part", keys.fractionOfAccesses(heavyKey.minCount()).toDouble())
@@ -85,7 +85,7 @@ final class CheckJson {
     }
 
     private void writeLoad(LoadReport load) {
-        json.number("maxOverMean", load.fullest().ratio());
+        json.number("maxOverMean", load.mostLoaded().ratio());
         json.objects(
                 "nodes",
                 load.nodes(),

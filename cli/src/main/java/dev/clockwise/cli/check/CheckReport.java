@@ -13,7 +13,7 @@ import java.util.Set;
  * @param input the input to the checks
  * @param findings the risks detected
  * @param hints advice that does not affect the exit code
- * @param zones the impact of losing each zone
+ * @param zoneLosses the impact of losing each zone
  * @param accepted the findings listed in {@code --accept}
  */
 record CheckReport(
@@ -21,7 +21,7 @@ record CheckReport(
         CheckInput input,
         List<CheckFinding> findings,
         List<String> hints,
-        List<ZoneLoss> zones,
+        List<ZoneLoss> zoneLosses,
         Set<FindingName> accepted) {
 
     /** Runs all checks. */
@@ -39,9 +39,9 @@ record CheckReport(
     }
 
     /** Runs the checks that apply to Redis Cluster. */
-    static CheckReport ofCluster(TopologyLocation name, CheckInput input, Set<FindingName> accepted) {
-        List<CheckFinding> findings = ClusterCheck.findings(name, input);
-        return new CheckReport(name.toString(), input, findings, List.of(), List.of(), accepted);
+    static CheckReport ofCluster(TopologyLocation location, CheckInput input, Set<FindingName> accepted) {
+        List<CheckFinding> findings = ClusterCheck.findings(location, input);
+        return new CheckReport(location.toString(), input, findings, List.of(), List.of(), accepted);
     }
 
     boolean isAccepted(CheckFinding finding) {

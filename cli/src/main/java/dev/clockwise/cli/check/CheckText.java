@@ -36,10 +36,10 @@ final class CheckText {
                 ": " + topology.rule().type() + " over "
                         + Formatting.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
         printFindings();
-        if (!report.zones().isEmpty()) {
+        if (!report.zoneLosses().isEmpty()) {
             printZones();
         }
-        AccessLogReport keys = report.input().keys();
+        AccessLogReport keys = report.input().accessLog();
         if (keys != null) {
             printKeys(keys);
         }
@@ -70,7 +70,7 @@ final class CheckText {
     private void printZones() {
         terminal.println();
         TextTable table = new TextTable("IF THIS ZONE IS LOST", ">NODES", ">KEYS UNAVAILABLE", ">KEYS NOT WRITABLE");
-        report.zones().stream()
+        report.zoneLosses().stream()
                 .sorted(Comparator.comparingDouble(ZoneLoss::unwritable).reversed())
                 .limit(MAX_ROWS)
                 .forEach(loss -> table.addRow(
@@ -79,7 +79,7 @@ final class CheckText {
                         Formatting.percent(loss.unavailable()),
                         Formatting.percent(loss.unwritable())));
         table.print(terminal);
-        int omitted = report.zones().size() - MAX_ROWS;
+        int omitted = report.zoneLosses().size() - MAX_ROWS;
         if (omitted > 0) {
             terminal.println("… and " + Formatting.plural(omitted, "more zone") + " (--json lists all)");
         }
@@ -149,7 +149,7 @@ final class CheckText {
         terminal.println();
         terminal.println(
                 Styled.bold("Load"),
-                ": max/mean " + Formatting.ratio(load.fullest().ratio()) + " (measured)");
+                ": max/mean " + Formatting.ratio(load.mostLoaded().ratio()) + " (measured)");
         LoadReport.Proposal proposal = load.proposal();
         if (proposal == null) {
             terminal.println("No new weights are proposed: " + load.noProposalReason() + ".");

@@ -19,9 +19,9 @@ final class ClusterCheck {
     private ClusterCheck() {}
 
     /** Queries all cluster nodes and returns the findings. */
-    static List<CheckFinding> findings(TopologyLocation name, CheckInput input) {
+    static List<CheckFinding> findings(TopologyLocation location, CheckInput input) {
         List<CheckFinding> findings = ClusterClient.withCluster(
-                name.withSecrets(), UnaryOperator.identity(), cluster -> checkNodes(cluster, input));
+                location.withSecrets(), UnaryOperator.identity(), cluster -> checkNodes(cluster, input));
         // Redis Cluster does not store weights, so compare the shares with --size or --load if given, and with equal
         // shares otherwise.
         if (input.sizes().isEmpty() && input.load() == null) {
@@ -30,7 +30,7 @@ final class ClusterCheck {
                     .forEach(uneven -> findings.add(withRemedy(
                             uneven,
                             "rebalance with clockwise move " + input.topologyArguments() + " --weight "
-                                    + input.fullest().node().id()
+                                    + input.mostLoaded().node().id()
                                     + "=1; accept this finding if you chose unequal weights")));
         }
         new SizeCheck()
@@ -57,15 +57,15 @@ final class ClusterCheck {
         addIfAny(
                 findings,
                 FindingName.NODES_DISAGREE,
-                snapshot.disagreeing(),
-                "different slot owners are reported by " + Formatting.list(snapshot.disagreeing(), 5),
+                snapshot.disagreeingServers(),
+                "different slot owners are reported by " + Formatting.list(snapshot.disagreeingServers(), 5),
                 "the same slot table on all nodes",
                 "check that the nodes can reach each other's cluster bus ports; see docs/reference/redis-cluster.md");
         addIfAny(
                 findings,
                 FindingName.UNCOVERED_SLOTS,
-                snapshot.uncovered(),
-                "no reachable node owns slots " + SlotTransfer.format(snapshot.uncovered()),
+                snapshot.uncoveredSlots(),
+                "no reachable node owns slots " + SlotTransfer.format(snapshot.uncoveredSlots()),
                 "an owner for each slot",
                 "start the owner or wait for its failover; if its keys are lost, see docs/reference/redis-cluster.md");
         List<String> withoutReplica = snapshot.owners().stream()

@@ -20,18 +20,18 @@ final class HashCheck implements Check {
 
     private static final double MAX_EXPECTED_COLLISIONS = 0.1;
 
-    /** At this minimum, one hash value is 1 % of a node's share. */
+    /** Minimum number of hash values per node. At this minimum, one value is 1 % of a node's share. */
     private static final long MIN_VALUES_PER_NODE = 100;
 
     /**
-     * The minimum if hash values are assigned to nodes at random. It gives a standard deviation of 1 % of a node's
-     * share.
+     * Minimum number of hash values per node if values are assigned at random. It gives a standard deviation of 1 % of
+     * a node's share.
      */
     private static final long MIN_RANDOM_VALUES_PER_NODE = 10_000;
 
     @Override
     public List<CheckFinding> findings(CheckInput input) {
-        if (input.active().size() < 2) {
+        if (input.activeShares().size() < 2) {
             return List.of();
         }
         return checkRingCoverage(input).or(() -> checkCollisions(input)).or(() -> checkShareResolution(input)).stream()
@@ -75,7 +75,7 @@ final class HashCheck implements Check {
     private static Optional<CheckFinding> checkShareResolution(CheckInput input) {
         PositionHash keyHash = input.placement().keyHash();
         Share smallest = Collections.min(
-                input.active().stream().map(Balance.NodeShare::ideal).toList());
+                input.activeShares().stream().map(Balance.NodeShare::ideal).toList());
         BigInteger values = valueCount(keyHash).multiply(smallest.numerator()).divide(smallest.denominator());
         long minValues = input.placement().ownership() instanceof ExpectedOwnership
                 ? MIN_RANDOM_VALUES_PER_NODE

@@ -20,7 +20,8 @@ final class HeadroomCheck implements Check {
 
     @Override
     public List<CheckFinding> findings(CheckInput input) {
-        List<Node> active = input.active().stream().map(Balance.NodeShare::node).toList();
+        List<Node> active =
+                input.activeShares().stream().map(Balance.NodeShare::node).toList();
         if (active.isEmpty()) {
             return List.of();
         }
@@ -33,17 +34,18 @@ final class HeadroomCheck implements Check {
                     "a node that can take the load",
                     "add nodes"));
         }
-        List<NodeFailure> losses = NodeFailure.simulateAll(input.placement(), input.targetShares());
-        NodeFailure worst = Collections.max(losses, Comparator.comparing(NodeFailure::load));
+        List<NodeFailure> failures = NodeFailure.simulateAll(input.placement(), input.targetShares());
+        NodeFailure worst = Collections.max(failures, Comparator.comparing(NodeFailure::load));
         Share peakUtilization = utilization(input).times(worst.load());
         if (peakUtilization.compareTo(ONE) <= 0) {
             return List.of();
         }
         return List.of(new CheckFinding(
                 FindingName.NO_HEADROOM,
-                "if " + worst.lost().quotedId() + " fails, node "
-                        + worst.fullest().quotedId() + " reaches " + Formatting.percent(peakUtilization)
-                        + " utilization (" + input.balance().method() + "); " + Formatting.count(losses.size()) + " of "
+                "if " + worst.failedNode().quotedId() + " fails, node "
+                        + worst.mostLoaded().quotedId() + " reaches " + Formatting.percent(peakUtilization)
+                        + " utilization (" + input.balance().method() + "); " + Formatting.count(failures.size())
+                        + " of "
                         + Formatting.count(active.size()) + " node failures were simulated",
                 peakUtilization.toDouble(),
                 "100 %, given a current utilization of " + input.utilization().toPlainString() + " % (--utilization)",

@@ -37,7 +37,7 @@ final class IdCheck implements Check {
         List<CheckFinding> findings = new ArrayList<>();
         boolean idsAffectPlacement =
                 input.topology().rule().spaceOfGivenPoints().isEmpty();
-        if (idsAffectPlacement && input.active().size() > 1) {
+        if (idsAffectPlacement && input.activeShares().size() > 1) {
             checkAddressIds(findings, input);
             checkIndexIds(findings, input);
         }
@@ -49,7 +49,7 @@ final class IdCheck implements Check {
     }
 
     private static void checkAddressIds(List<CheckFinding> findings, CheckInput input) {
-        List<Balance.NodeShare> addresses = input.active().stream()
+        List<Balance.NodeShare> addresses = input.activeShares().stream()
                 .filter(nodeShare -> isAddress(nodeShare.node()))
                 .toList();
         if (addresses.isEmpty()) {

@@ -17,10 +17,10 @@ final class KeyCheck implements Check {
     @Override
     public List<CheckFinding> findings(CheckInput input) {
         List<CheckFinding> findings = new ArrayList<>();
-        AccessLogReport keys = input.keys();
+        AccessLogReport keys = input.accessLog();
         if (keys == null) {
             findings.add(notMeasured(input));
-        } else if (!input.active().isEmpty()) {
+        } else if (!input.activeShares().isEmpty()) {
             checkHotKey(findings, input, keys);
             checkSkew(findings, input, keys);
         }

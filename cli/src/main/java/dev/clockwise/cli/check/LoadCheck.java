@@ -8,7 +8,7 @@ final class LoadCheck implements Check {
 
     @Override
     public List<CheckFinding> findings(CheckInput input) {
-        if (input.active().isEmpty()) {
+        if (input.activeShares().isEmpty()) {
             return List.of();
         }
         LoadReport load = input.load();
@@ -22,17 +22,17 @@ final class LoadCheck implements Check {
                     "measure each node's load and run clockwise check " + input.topologyArguments()
                             + " --load ID=VALUE,…"));
         }
-        LoadReport.NodeLoad fullest = load.fullest();
-        if (fullest.load().over(fullest.target()).compareTo(input.maxBalanceRatio()) <= 0) {
+        LoadReport.NodeLoad mostLoaded = load.mostLoaded();
+        if (mostLoaded.load().over(mostLoaded.target()).compareTo(input.maxBalanceRatio()) <= 0) {
             return List.of();
         }
-        String node = "node " + fullest.node().quotedId();
+        String node = "node " + mostLoaded.node().quotedId();
         return List.of(new CheckFinding(
                 FindingName.UNEVEN_LOAD,
-                "max/mean " + Formatting.ratio(fullest.ratio()) + " (measured): " + node + " takes "
-                        + Formatting.percent(fullest.load()) + " of the load, but should take "
-                        + Formatting.percent(fullest.target()),
-                fullest.ratio(),
+                "max/mean " + Formatting.ratio(mostLoaded.ratio()) + " (measured): " + node + " takes "
+                        + Formatting.percent(mostLoaded.load()) + " of the load, but should take "
+                        + Formatting.percent(mostLoaded.target()),
+                mostLoaded.ratio(),
                 input.balanceLimit(),
                 load.proposal() == null
                         ? "give " + node + " fewer keys, or raise --balance; " + load.noProposalReason()

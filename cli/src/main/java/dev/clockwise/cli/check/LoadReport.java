@@ -33,7 +33,7 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
     /** The largest factor by which one step may raise or lower a weight. */
     static final BigDecimal MAX_WEIGHT_FACTOR = BigDecimal.valueOf(4);
 
-    /** Three significant digits, because load measurements are no more precise than that. */
+    /** Rounds weights to three significant digits, because load measurements are no more precise than that. */
     private static final MathContext WEIGHT_PRECISION = new MathContext(3);
 
     /** A node with its actual and target fractions of the load, and its proposed weight. */
@@ -64,7 +64,7 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
         Share totalLoad = CheckInput.toFraction(measured.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add));
         Function<Node, Share> target = input.targetShares();
         List<NodeLoad> current = new ArrayList<>();
-        for (Balance.NodeShare entry : input.active()) {
+        for (Balance.NodeShare entry : input.activeShares()) {
             Node node = entry.node();
             BigDecimal load =
                     Objects.requireNonNull(measured.get(node.id()), "missing load for node " + node.quotedId());
@@ -74,7 +74,7 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
         if (current.stream().allMatch(entry -> entry.ratio() >= 0.95 && entry.ratio() <= 1.05)) {
             return new LoadReport(current, null, "each node is within 5 % of its target load");
         }
-        if (!input.hasWeights()) {
+        if (!input.usesWeights()) {
             return new LoadReport(current, null, "this placement ignores weights");
         }
         List<NodeLoad> corrected =
@@ -118,7 +118,7 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
     }
 
     /** Returns the node with the highest ratio of load to target. */
-    NodeLoad fullest() {
+    NodeLoad mostLoaded() {
         return Collections.max(nodes, Comparator.comparingDouble(NodeLoad::ratio));
     }
 }

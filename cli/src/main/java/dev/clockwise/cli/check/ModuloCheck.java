@@ -21,12 +21,12 @@ final class ModuloCheck implements Check {
         PlacementRule resolvedRule = topology.rule().resolve(topology);
         boolean isModuloLike = resolvedRule instanceof ModuloRule
                 || (resolvedRule instanceof TableRule table && table.fill() instanceof ListFill);
-        if (!isModuloLike || input.active().isEmpty()) {
+        if (!isModuloLike || input.activeShares().isEmpty()) {
             return List.of();
         }
         // Table rules need a list position, so put the new node last.
         Node joiner = Node.of(ChangeSimulator.unusedId(topology, "joiner"))
-                .withWeight(input.active().get(0).node().weight())
+                .withWeight(input.activeShares().get(0).node().weight())
                 .withAttribute(
                         Listing.ORDER,
                         resolvedRule instanceof TableRule

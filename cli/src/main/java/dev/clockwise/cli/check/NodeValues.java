@@ -14,7 +14,7 @@ import java.util.Map;
 /** Parses options of the form {@code ID=VALUE,…} that assign a positive number to nodes. */
 final class NodeValues {
 
-    /** Guards against values such as 1e999999999, which would exhaust memory when expanded. */
+    /** Maximum number of digits in a value. Expanding a value such as 1e999999999 would exhaust memory. */
     private static final int MAX_DIGITS = 30;
 
     private NodeValues() {}

@@ -15,10 +15,13 @@ import java.util.TreeMap;
 /** Checks the placement's memory use, and detects ring points that collide and therefore own no keys. */
 final class PointsCheck implements Check {
 
-    /** Every client keeps the placement in memory, and keeps two during a change. */
+    /**
+     * Placement size above which a finding is reported. Every client keeps one placement in memory, and two during a
+     * change.
+     */
     private static final long MAX_PLACEMENT_BYTES = 64L << 20;
 
-    /** Above this fraction of {@code maxPoints}, only a few more nodes can be added. */
+    /** Fraction of {@code maxPoints} above which a finding is reported, because only a few more nodes can be added. */
     private static final Share MAX_POINT_USAGE = Share.of(4, 5);
 
     private static final int MAX_LISTED_NODES = 3;

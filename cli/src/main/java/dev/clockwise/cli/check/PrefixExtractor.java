@@ -16,7 +16,7 @@ final class PrefixExtractor {
 
     private static final String SEPARATORS = ":/.-";
 
-    /** Bounds the work for a key with many separators. Real keys have only a few levels. */
+    /** Maximum number of prefixes per key, which bounds the work for a key with many separators. */
     private static final int MAX_PREFIXES = 8;
 
     private final PositionHash tagFinder;

@@ -18,7 +18,8 @@ final class RedundancyCheck implements Check {
     public List<CheckFinding> findings(CheckInput input) {
         List<CheckFinding> findings = new ArrayList<>();
         int copies = input.topology().replicas();
-        List<Node> active = input.active().stream().map(Balance.NodeShare::node).toList();
+        List<Node> active =
+                input.activeShares().stream().map(Balance.NodeShare::node).toList();
         if (copies == 1 && !active.stream().allMatch(RedundancyCheck::isBehindSentinel)) {
             findings.add(singleCopyFinding(input));
         }
@@ -47,7 +48,7 @@ final class RedundancyCheck implements Check {
     }
 
     private static CheckFinding singleCopyFinding(CheckInput input) {
-        Share largest = input.active().stream()
+        Share largest = input.activeShares().stream()
                 .map(Balance.NodeShare::share)
                 .max(Comparator.naturalOrder())
                 .orElse(Share.ZERO);

@@ -18,12 +18,12 @@ final class ReplicationCheck {
 
     private ReplicationCheck() {}
 
-    static List<CheckFinding> findings(Revision revision, String options) {
+    static List<CheckFinding> findings(Revision revision, String topologyArguments) {
         List<CheckFinding> findings = new ArrayList<>();
         revision.replication()
                 .filter(replication -> !replication.notInSync().isEmpty()
                         || !replication.outages().isEmpty())
-                .ifPresent(replication -> findings.add(notInSync(revision, replication, options)));
+                .ifPresent(replication -> findings.add(notInSyncFinding(revision, replication, topologyArguments)));
         if (!revision.replicationFits()) {
             findings.add(new CheckFinding(
                     FindingName.REPLICATION_MISFIT,
@@ -35,7 +35,7 @@ final class ReplicationCheck {
         return findings;
     }
 
-    private static CheckFinding notInSync(Revision revision, Replication replication, String options) {
+    private static CheckFinding notInSyncFinding(Revision revision, Replication replication, String topologyArguments) {
         List<String> nodes = replication.notInSync().stream()
                 .map(member -> Formatting.quoted(member.id()) + " (" + ReplicationStatus.describe(member) + ")")
                 .toList();
@@ -50,19 +50,20 @@ final class ReplicationCheck {
                 nodes.size(),
                 "none; a key needs one of its " + (replication.tolerated() + 1) + " nodes in sync",
                 unavailable
-                        .map(keys -> keys.remedy(" " + options))
+                        .map(keys -> keys.remedy(" " + topologyArguments))
                         .orElse("start the server so that the routers can resync it; if it is permanently lost,"
-                                + " run clockwise move " + options + " with --replace or --remove"));
+                                + " run clockwise move " + topologyArguments + " with --replace or --remove"));
     }
 
     /** Returns advice that does not count as a finding. */
-    static List<String> hints(Revision revision, String options) {
+    static List<String> hints(Revision revision, String topologyArguments) {
         int replicas = revision.topology().replicas();
         boolean hasRedisNodes = revision.topology().nodes().stream()
                 .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*|embedded"));
         return replicas > 1 && hasRedisNodes && revision.replication().isEmpty()
                 ? List.of("replicas: " + replicas
-                        + " is set, but routers store each key on one node until you run clockwise move " + options
+                        + " is set, but routers store each key on one node until you run clockwise move "
+                        + topologyArguments
                         + " --replicas " + replicas)
                 : List.of();
     }

@@ -14,7 +14,7 @@ final class SizeCheck implements Check {
 
     @Override
     public List<CheckFinding> findings(CheckInput input) {
-        List<Balance.NodeShare> active = input.active();
+        List<Balance.NodeShare> active = input.activeShares();
         if (input.sizes().isEmpty() || active.isEmpty()) {
             return List.of();
         }
@@ -47,7 +47,7 @@ final class SizeCheck implements Check {
                 equalWeights
                         ? "weights in proportion to sizes"
                         : input.maxBalance().toPlainString() + " times (--balance)",
-                input.hasWeights()
+                input.usesWeights()
                         ? "set each node's weight to its size; preview the change with clockwise plan "
                                 + input.topologyArguments() + " --weight ID=SIZE"
                         : "reassign the points or use another placement; this placement ignores weights");

@@ -21,7 +21,7 @@ final class VanishingWeightCheck implements Check {
 
     @Override
     public List<CheckFinding> findings(CheckInput input) {
-        List<Balance.NodeShare> active = input.active();
+        List<Balance.NodeShare> active = input.activeShares();
         List<CheckFinding> findings = new ArrayList<>();
         if (active.size() < 2) {
             return findings;
@@ -67,7 +67,8 @@ final class VanishingWeightCheck implements Check {
         }
         if (ring.count().isShare()) {
             int labels = ring.points() / ring.pointsPerLabel();
-            return node.ideal().times(Share.of((long) labels * input.active().size(), 1));
+            return node.ideal()
+                    .times(Share.of((long) labels * input.activeShares().size(), 1));
         }
         return CheckInput.toFraction(node.node().weight()).times(Share.of(ring.points(), 1));
     }
@@ -100,7 +101,7 @@ final class VanishingWeightCheck implements Check {
      * ineffective.
      */
     private static String underweightRemedy(CheckInput input) {
-        boolean canRaise = input.topology().rule() instanceof RingRule || !haveEqualWeights(input.active());
+        boolean canRaise = input.topology().rule() instanceof RingRule || !haveEqualWeights(input.activeShares());
         return (canRaise ? "raise the small weights, or " : "")
                 + resolutionRemedy(input.topology().rule());
     }

@@ -55,7 +55,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
      */
     private static final List<Criterion> CRITERIA = List.of(
             new Criterion(
-                    (evaluator, row) -> evaluator.nodes() < 2 && row.isCurrent(),
+                    (evaluator, row) -> evaluator.activeNodeCount() < 2 && row.isCurrent(),
                     (evaluator, row) -> "one node owns every key"),
             new Criterion((evaluator, row) -> row.isCurrent() && evaluator.isAcceptable(row), Evaluator::explainKeep),
             new Criterion(
@@ -106,7 +106,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
     }
 
     /** Formats the recommendation as a sentence. */
-    String sentence() {
+    String describe() {
         String action = keepsCurrent() ? "keep " : "change to ";
         String cost = migrationShare == null
                 ? ""
@@ -133,12 +133,12 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             this.thresholds = thresholds;
         }
 
-        int nodes() {
-            return comparison.scenario().activeNodes();
+        int activeNodeCount() {
+            return comparison.scenario().activeNodeCount();
         }
 
         boolean hasFewNodes() {
-            return nodes() <= thresholds.maxRendezvousNodes();
+            return activeNodeCount() <= thresholds.maxRendezvousNodes();
         }
 
         boolean isBalanced(ComparisonRow row) {
@@ -224,7 +224,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             return first <= 1
                     && consecutive
                     && comparison.scenario().hasEqualWeights()
-                    && comparison.scenario().joiner().scaledWeight()
+                    && comparison.scenario().addedNode().scaledWeight()
                             == comparison.scenario().topology().nodes().get(0).scaledWeight();
         }
 
@@ -234,8 +234,8 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         }
 
         String explainRendezvous(ComparisonRow row) {
-            return "lookups are fast enough with " + nodes() + " nodes (up to " + thresholds.maxRendezvousNodes()
-                    + "); " + compareWithCurrent(row);
+            return "lookups are fast enough with " + activeNodeCount() + " nodes (up to "
+                    + thresholds.maxRendezvousNodes() + "); " + compareWithCurrent(row);
         }
 
         String explainIdeal(ComparisonRow row) {
@@ -266,7 +266,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             return isFast(current)
                     ? "has needless movement of " + Formatting.percent(current.needlessRatio())
                             + " of the ideal movement"
-                    : "scores all " + nodes() + " nodes on every lookup";
+                    : "scores all " + activeNodeCount() + " nodes on every lookup";
         }
 
         String explainPlanned(ComparisonRow row) {
@@ -301,7 +301,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
 
         String describeReplicas() {
             int copies = comparison.scenario().topology().replicas();
-            int zones = comparison.scenario().zones();
+            int zones = comparison.scenario().zoneCount();
             if (copies < 2 || zones == 0) {
                 return "";
             }

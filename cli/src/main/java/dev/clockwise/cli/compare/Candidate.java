@@ -21,10 +21,15 @@ import java.util.Optional;
  */
 record Candidate(String name, PlacementRule rule, boolean isCurrent, String drawback) {
 
-    /** Maximum number of (slot, node) scores to compute when building a slot table. Takes about one second. */
+    /**
+     * Maximum number of (slot, node) scores to compute when building a slot table, which is about one second of work.
+     */
     private static final long MAX_BUILD_SCORES = 1L << 28;
 
-    /** A capacity-bounded table is built four times: initially, for one node addition and for two removals. */
+    /**
+     * Number of times that a comparison builds a capacity-bounded table: initially, for one node addition and for two
+     * removals.
+     */
     private static final int BUILDS_WITH_CAPACITY = 4;
 
     /**

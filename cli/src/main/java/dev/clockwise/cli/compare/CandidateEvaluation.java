@@ -38,7 +38,7 @@ final class CandidateEvaluation {
         this.placement = Placement.of(topology);
         this.balance = Balance.of(placement);
         this.afterJoin = tryCompute(
-                "join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.joiner()))));
+                "join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.addedNode()))));
         this.keyMovement = Movement.counting(placement, afterJoin == null ? placement : afterJoin);
     }
 
@@ -53,13 +53,13 @@ final class CandidateEvaluation {
     /** Returns the results. Call once, after all keys have been counted. */
     ComparisonRow result(boolean withKeys) {
         Placement after = afterJoin;
-        String joiner = scenario.joiner().id();
+        String joiner = scenario.addedNode().id();
         NodeMovement join =
                 after == null ? null : tryCompute("join", () -> NodeMovement.ofJoin(placement, after, joiner));
-        boolean hasMultipleNodes = scenario.activeNodes() > 1;
+        boolean hasMultipleNodes = scenario.activeNodeCount() > 1;
         NodeRemovals failures = hasMultipleNodes ? tryCompute("loss", this::simulateFailures) : null;
         boolean removalsDifferFromFailures =
-                candidate.isPlanned() || scenario.leaver().isPresent();
+                candidate.isPlanned() || scenario.removedNodeId().isPresent();
         NodeRemovals removals =
                 hasMultipleNodes && removalsDifferFromFailures ? tryCompute("leave", this::simulateRemovals) : failures;
         KeyCounts counted = withKeys
@@ -81,14 +81,16 @@ final class CandidateEvaluation {
 
     private NodeRemovals simulateFailures() {
         return SuccessorAnalysis.supports(placement)
-                ? new NodeRemovals(SuccessorAnalysis.removals(placement), scenario.activeNodes())
-                : simulateByRebuilding((before, target) -> target, NodeFailure.sample(balance), scenario.activeNodes());
+                ? new NodeRemovals(SuccessorAnalysis.removals(placement), scenario.activeNodeCount())
+                : simulateByRebuilding(
+                        (before, target) -> target, NodeFailure.sampleNodes(balance), scenario.activeNodeCount());
     }
 
     private NodeRemovals simulateRemovals() {
-        List<Node> selected = scenario.leaver().flatMap(topology::node).stream().toList();
+        List<Node> selected =
+                scenario.removedNodeId().flatMap(topology::node).stream().toList();
         return selected.isEmpty()
-                ? simulateByRebuilding(candidate::plan, NodeFailure.sample(balance), scenario.activeNodes())
+                ? simulateByRebuilding(candidate::plan, NodeFailure.sampleNodes(balance), scenario.activeNodeCount())
                 : simulateByRebuilding(candidate::plan, selected, 1);
     }
 

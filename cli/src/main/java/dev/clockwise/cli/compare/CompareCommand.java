@@ -78,7 +78,7 @@ public final class CompareCommand extends ReportCommand {
         Thresholds thresholds =
                 within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withMaxRatio(parseRatio(within));
         Scenario scenario = buildScenario(named.topology());
-        TopologyOptions.place(terminal, named.topology()); // fail early if the current placement is invalid
+        TopologyOptions.buildPlacement(terminal, named.topology()); // fail early if the current placement is invalid
         long start = terminal.clock().getAsLong();
         PlacementComparison comparison =
                 new PlacementComparison(scenario, (label, step) -> BusyIndicator.runStep(terminal, start, label, step));
@@ -98,13 +98,13 @@ public final class CompareCommand extends ReportCommand {
     }
 
     private Scenario buildScenario(Topology before) {
-        TopologyOptions.requireActive(before);
+        TopologyOptions.requireActiveNode(before);
         Optional<String> leaver = Optional.ofNullable(removed)
                 .map(list -> requireRemovable(
                         before, requireSingle("--remove", NodeLists.parseNames("--remove", List.of(list), before))));
         Scenario defaults = Scenario.of(before);
         if (added == null) {
-            return new Scenario(defaults.topology(), defaults.joiner(), leaver);
+            return new Scenario(defaults.topology(), defaults.addedNode(), leaver);
         }
         Node joiner = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before));
         if (before.node(joiner.id()).isPresent()) {

@@ -22,16 +22,16 @@ final class CompareJson {
                 () -> json.text("name", report.name())
                         .number("epoch", report.epoch())
                         .number("nodes", scenario.topology().nodes().size())
-                        .number("activeNodes", scenario.activeNodes())
-                        .number("zones", scenario.zones())
+                        .number("activeNodes", scenario.activeNodeCount())
+                        .number("zones", scenario.zoneCount())
                         .number("replicas", scenario.topology().replicas()));
-        Node joiner = scenario.joiner();
+        Node joiner = scenario.addedNode();
         json.object(
                 "joiner",
                 () -> json.text("id", joiner.id())
                         .weight("weight", joiner.weight())
                         .text("zone", joiner.zone()));
-        json.text("leaver", scenario.leaver().orElse(null)).count("keys", report.keys());
+        json.text("leaver", scenario.removedNodeId().orElse(null)).numberOrNull("keys", report.keys());
         json.objects("placements", report.rows(), row -> writeRow(row));
         json.objects(
                 "unserved",
@@ -45,15 +45,17 @@ final class CompareJson {
     private void writeRow(ComparisonRow row) {
         json.text("placement", row.candidate().name())
                 .text("type", row.type())
-                .flag("own", row.isCurrent())
-                .flag("planned", row.candidate().isPlanned());
+                .bool("own", row.isCurrent())
+                .bool("planned", row.candidate().isPlanned());
         json.object("balance", () -> json.balance(row.balance()));
         json.objectOrNull(
-                "counted", row.counted(), keys -> json.balance(keys.balance()).count("joined", keys.movedByJoin()));
+                "counted",
+                row.keyCounts(),
+                keys -> json.balance(keys.balance()).numberOrNull("joined", keys.movedByJoin()));
         json.objectOrNull("join", row.join(), join -> writeMovement(join).number("donors", join.partners()));
         json.objectOrNull("leave", row.removals(), this::writeRemovals);
         json.objectOrNull("loss", row.failures(), this::writeFailures);
-        json.number("bytes", row.bytes());
+        json.number("bytes", row.memoryBytes());
         // Always null. These two fields are kept for compatibility with existing scripts.
         json.nullField("buildNanoseconds");
         json.nullField("lookupNanoseconds");
@@ -65,7 +67,7 @@ final class CompareJson {
         json.share(movement.moved());
         json.share("ideal", movement.ideal());
         json.share("needless", movement.needless());
-        return json.count("arcs", movement.arcs())
+        return json.numberOrNull("arcs", movement.arcs())
                 .text("method", movement.method().toString());
     }
 
@@ -86,7 +88,7 @@ final class CompareJson {
     }
 
     private Json writeSampleSize(NodeRemovals removals) {
-        return json.number("tried", removals.removals().size()).number("nodes", removals.nodes());
+        return json.number("tried", removals.removals().size()).number("nodes", removals.removableNodeCount());
     }
 
     private void writeRemoval(Removal removal) {
@@ -98,7 +100,7 @@ final class CompareJson {
     private void writeAdvice(Advice advice) {
         json.object("advice", () -> {
             json.text("placement", advice.choice().candidate().name())
-                    .flag("keep", advice.keepsCurrent())
+                    .bool("keep", advice.keepsCurrent())
                     .number("within", report.maxRatio())
                     .text("reason", advice.reason());
             json.objectOrNull("moves", advice.migrationShare(), json::share);

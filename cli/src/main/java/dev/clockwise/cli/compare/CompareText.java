@@ -35,12 +35,12 @@ final class CompareText {
     void print() {
         printHeading();
         terminal.println();
-        panels().print(report.rows(), terminal);
+        buildTable().print(report.rows(), terminal);
         terminal.println();
         printLegend();
         printDrawbacks();
         terminal.println();
-        terminal.println(Styled.bold("Advice"), ": " + report.advice().sentence() + ".");
+        terminal.println(Styled.bold("Advice"), ": " + report.advice().describe() + ".");
     }
 
     private void printHeading() {
@@ -51,18 +51,18 @@ final class CompareText {
                 " (epoch " + report.epoch() + ", "
                         + Formatting.plural(nodes, "node") + "): "
                         + Formatting.plural(report.rows().size(), "placement") + " side by side");
-        Node joiner = scenario.joiner();
+        Node joiner = scenario.addedNode();
         String zone = joiner.zone();
         terminal.println("join   of " + Formatting.id(joiner) + ", weight "
                 + joiner.weight().toPlainString()
                 + (zone == null ? "" : ", zone " + zone));
         if (canRemoveNode()) {
-            terminal.println("leave  of " + scenario.leaver().orElse(describeRemovals()));
+            terminal.println("leave  of " + scenario.removedNodeId().orElse(describeRemovals()));
         }
     }
 
     private boolean canRemoveNode() {
-        return report.scenario().activeNodes() > 1;
+        return report.scenario().activeNodeCount() > 1;
     }
 
     private String describeRemovals() {
@@ -71,12 +71,12 @@ final class CompareText {
                 + ", showing the mean and the largest";
     }
 
-    private PanelTable<ComparisonRow> panels() {
+    private PanelTable<ComparisonRow> buildTable() {
         PanelTable<ComparisonRow> panels = new PanelTable<>("PLACEMENT", this::name);
         addBalanceColumns(panels);
-        joinColumns(panels);
+        addJoinColumns(panels);
         if (canRemoveNode()) {
-            removalColumns(panels);
+            addRemovalColumns(panels);
         }
         addMemoryColumn(panels);
         return panels;
@@ -99,7 +99,7 @@ final class CompareText {
                             keyCountCell(c -> Formatting.ratio(c.balance().minOverMean())));
         }
         if (canRemoveNode()) {
-            panels.column(">AFTER A LOSS", row -> afterLoss(row.failures()));
+            panels.column(">AFTER A LOSS", row -> formatBalanceAfterFailure(row.failures()));
         }
     }
 
@@ -109,10 +109,10 @@ final class CompareText {
     }
 
     private static Function<ComparisonRow, String> keyCountCell(Function<KeyCounts, String> formatter) {
-        return row -> row.counted() == null ? NONE : formatter.apply(row.counted());
+        return row -> row.keyCounts() == null ? NONE : formatter.apply(row.keyCounts());
     }
 
-    private static String afterLoss(@Nullable NodeRemovals failures) {
+    private static String formatBalanceAfterFailure(@Nullable NodeRemovals failures) {
         if (failures == null) {
             return NONE;
         }
@@ -126,27 +126,27 @@ final class CompareText {
     }
 
     private static boolean isSampled(@Nullable NodeRemovals removals) {
-        return removals != null && removals.removals().size() < removals.nodes();
+        return removals != null && removals.removals().size() < removals.removableNodeCount();
     }
 
     private void addMemoryColumn(PanelTable<ComparisonRow> panels) {
-        panels.startPanel().column(">MEMORY", row -> Formatting.bytes(row.bytes()));
+        panels.startPanel().column(">MEMORY", row -> Formatting.bytes(row.memoryBytes()));
     }
 
-    private void joinColumns(PanelTable<ComparisonRow> panels) {
+    private void addJoinColumns(PanelTable<ComparisonRow> panels) {
         panels.startPanel()
-                .column(">JOIN", joinColumns(movement -> percent(movement.moved(), movement.method())))
-                .column(">×IDEAL", joinColumns(movement -> ratio(movement.overIdeal())))
-                .column(">NEEDLESS", joinColumns(movement -> Formatting.percent(movement.needless())))
-                .column(">ARCS", joinColumns(CompareText::arcs))
-                .column(">SOURCES", joinColumns(movement -> Formatting.count(movement.partners())));
+                .column(">JOIN", joinCell(movement -> percent(movement.moved(), movement.method())))
+                .column(">×IDEAL", joinCell(movement -> ratio(movement.ratioToIdeal())))
+                .column(">NEEDLESS", joinCell(movement -> Formatting.percent(movement.needless())))
+                .column(">ARCS", joinCell(CompareText::arcs))
+                .column(">SOURCES", joinCell(movement -> Formatting.count(movement.partners())));
         if (report.keys() != null) {
             panels.column(
                     ">KEYS", keyCountCell(c -> c.movedByJoin() == null ? NONE : Formatting.count(c.movedByJoin())));
         }
     }
 
-    private static Function<ComparisonRow, String> joinColumns(Function<NodeMovement, String> formatter) {
+    private static Function<ComparisonRow, String> joinCell(Function<NodeMovement, String> formatter) {
         return row -> row.join() == null ? NONE : formatter.apply(row.join());
     }
 
@@ -162,37 +162,33 @@ final class CompareText {
         return movement.arcs() == null ? NONE : Formatting.count(movement.arcs());
     }
 
-    private void removalColumns(PanelTable<ComparisonRow> panels) {
+    private void addRemovalColumns(PanelTable<ComparisonRow> panels) {
         panels.startPanel()
                 .column(
                         ">LEAVE",
-                        removalColumns(
+                        removalCell(
                                 removals -> percent(removals.meanMoved(), removals.method()) + sampleMarker(removals)));
-        if (report.scenario().leaver().isEmpty()) {
+        if (report.scenario().removedNodeId().isEmpty()) {
             panels.column(
                     ">LARGEST",
-                    removalColumns(removals ->
+                    removalCell(removals ->
                             Formatting.percent(removals.largest().movement().moved()) + sampleMarker(removals)));
         } else {
             panels.column(
                     ">×IDEAL",
-                    removalColumns(
-                            removals -> ratio(removals.largest().movement().overIdeal())));
+                    removalCell(removals -> ratio(removals.largest().movement().ratioToIdeal())));
         }
         panels.column(
                         ">NEEDLESS",
-                        removalColumns(
-                                removals -> Formatting.percent(removals.meanNeedless()) + sampleMarker(removals)))
-                .column(
-                        ">ARCS",
-                        removalColumns(removals -> arcs(removals.largest().movement())))
+                        removalCell(removals -> Formatting.percent(removals.meanNeedless()) + sampleMarker(removals)))
+                .column(">ARCS", removalCell(removals -> arcs(removals.largest().movement())))
                 .column(
                         ">TARGETS",
-                        removalColumns(removals ->
+                        removalCell(removals ->
                                 Formatting.count(removals.largest().movement().partners())));
     }
 
-    private static Function<ComparisonRow, String> removalColumns(Function<NodeRemovals, String> formatter) {
+    private static Function<ComparisonRow, String> removalCell(Function<NodeRemovals, String> formatter) {
         return row -> row.removals() == null ? NONE : formatter.apply(row.removals());
     }
 

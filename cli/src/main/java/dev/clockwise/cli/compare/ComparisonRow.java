@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidate the placement
  * @param balance its node shares
- * @param bytes its memory use
- * @param counted the results for the user's keys; null without {@code --keys}
+ * @param memoryBytes its memory use
+ * @param keyCounts the results for the user's keys; null without {@code --keys}
  * @param canAddNode whether the placement accepts the added node
  * @param join the movement caused by adding a node
  * @param removals the movement caused by planned node removals
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 record ComparisonRow(
         Candidate candidate,
         Balance balance,
-        long bytes,
-        @Nullable KeyCounts counted,
+        long memoryBytes,
+        @Nullable KeyCounts keyCounts,
         boolean canAddNode,
         @Nullable NodeMovement join,
         @Nullable NodeRemovals removals,

@@ -23,31 +23,34 @@ final class ModuloChange {
      *
      * @return empty unless both placements are modulo and their common period is short enough to enumerate
      */
-    static Optional<NodeMovement> of(Placement with, Placement without, String id) {
-        if (!(with.ownership() instanceof Residues larger) || !(without.ownership() instanceof Residues smaller)) {
+    static Optional<NodeMovement> of(Placement withNode, Placement withoutNode, String id) {
+        if (!(withNode.ownership() instanceof Residues larger)
+                || !(withoutNode.ownership() instanceof Residues smaller)) {
             return Optional.empty();
         }
-        Optional<Balance.NodeShare> changed = Balance.of(with).nodes().stream()
+        Optional<Balance.NodeShare> changed = Balance.of(withNode).nodes().stream()
                 .filter(nodeShare ->
                         nodeShare.node().isActive() && nodeShare.node().id().equals(id))
                 .findFirst();
-        return changed.flatMap(node -> ExactMovement.moved(with, without).map(moved -> {
-            Share needless = moved.minusOrZero(node.share());
-            int partners = countPartners(larger, smaller, id);
-            return new NodeMovement(moved, node.ideal(), needless, null, partners, Method.EXACT);
-        }));
+        return changed.flatMap(node -> ExactMovement.movedShare(withNode, withoutNode)
+                .map(moved -> {
+                    Share needless = moved.minusOrZero(node.share());
+                    int partners = countPartners(larger, smaller, id);
+                    return new NodeMovement(moved, node.ideal(), needless, null, partners, Method.EXACT);
+                }));
     }
 
     /** Counts the nodes that take over hash positions from the given node when it is removed. */
-    private static int countPartners(Residues with, Residues without, String id) {
-        BigInteger n = BigInteger.valueOf(with.modulus());
-        BigInteger m = BigInteger.valueOf(without.modulus());
-        long period = n.divide(n.gcd(m)).multiply(m).min(with.space().size()).longValueExact();
+    private static int countPartners(Residues withNode, Residues withoutNode, String id) {
+        BigInteger n = BigInteger.valueOf(withNode.modulus());
+        BigInteger m = BigInteger.valueOf(withoutNode.modulus());
+        long period =
+                n.divide(n.gcd(m)).multiply(m).min(withNode.space().size()).longValueExact();
         BitSet partners = new BitSet();
-        for (long residue = 0; residue < Math.min(with.modulus(), period); residue++) {
-            if (with.owner(with.cellAt(residue)).id().equals(id)) {
-                for (long position = residue; position < period; position += with.modulus()) {
-                    partners.set(without.ownerNumber(without.cellAt(position)));
+        for (long residue = 0; residue < Math.min(withNode.modulus(), period); residue++) {
+            if (withNode.owner(withNode.cellAt(residue)).id().equals(id)) {
+                for (long position = residue; position < period; position += withNode.modulus()) {
+                    partners.set(withoutNode.ownerNumber(withoutNode.cellAt(position)));
                 }
             }
         }

@@ -13,11 +13,11 @@ import java.util.stream.IntStream;
 /**
  * The effect of one node's failure on the remaining nodes. Used by {@code compare} and {@code check}.
  *
- * @param lost the failed node
- * @param fullest the most loaded node after the failure
+ * @param failedNode the failed node
+ * @param mostLoaded the most loaded node after the failure
  * @param load that node's new share, divided by its capacity
  */
-public record NodeFailure(Node lost, Node fullest, Share load) {
+public record NodeFailure(Node failedNode, Node mostLoaded, Share load) {
 
     /**
      * Simulates the failure of each active node. Large topologies are sampled if each failure requires rebuilding the
@@ -31,7 +31,7 @@ public record NodeFailure(Node lost, Node fullest, Share load) {
             return new SuccessorAnalysis(placement, capacity).failures();
         }
         Topology topology = placement.topology().withEpoch(0);
-        return sample(Balance.of(placement)).stream()
+        return sampleNodes(Balance.of(placement)).stream()
                 .map(node -> of(
                         node,
                         Balance.of(placement.changedTo(topology.minus(node.id())))
@@ -41,11 +41,11 @@ public record NodeFailure(Node lost, Node fullest, Share load) {
     }
 
     /** Computes the effect of a failure from the shares of the remaining nodes. */
-    static NodeFailure of(Node lost, List<Balance.NodeShare> after, Function<Node, Share> capacity) {
+    static NodeFailure of(Node failedNode, List<Balance.NodeShare> after, Function<Node, Share> capacity) {
         return after.stream()
                 .filter(nodeShare -> nodeShare.node().isActive())
                 .map(nodeShare -> new NodeFailure(
-                        lost, nodeShare.node(), nodeShare.share().over(capacity.apply(nodeShare.node()))))
+                        failedNode, nodeShare.node(), nodeShare.share().over(capacity.apply(nodeShare.node()))))
                 .max(Comparator.comparing(NodeFailure::load))
                 .orElseThrow();
     }
@@ -54,7 +54,7 @@ public record NodeFailure(Node lost, Node fullest, Share load) {
      * Picks the nodes to simulate, evenly spaced from the largest share to the smallest: all nodes if there are at most
      * 16, eight if at most 256, and two otherwise.
      */
-    static List<Node> sample(Balance balance) {
+    static List<Node> sampleNodes(Balance balance) {
         List<Node> byShare = balance.nodes().stream()
                 .filter(nodeShare -> nodeShare.node().isActive())
                 .sorted(Comparator.comparing(Balance.NodeShare::share).reversed())

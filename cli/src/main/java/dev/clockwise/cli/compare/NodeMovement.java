@@ -47,7 +47,7 @@ record NodeMovement(
     }
 
     /** Returns the ratio of actual to ideal movement, or 1 if the ideal is zero. */
-    double overIdeal() {
+    double ratioToIdeal() {
         return ideal.isZero() ? 1 : moved.over(ideal).toDouble();
     }
 }

@@ -13,9 +13,9 @@ import java.util.function.Function;
  * requires rebuilding the placement.
  *
  * @param removals the simulated removals; never empty
- * @param nodes the number of nodes that could be removed
+ * @param removableNodeCount the number of nodes that could be removed
  */
-record NodeRemovals(List<Removal> removals, int nodes) {
+record NodeRemovals(List<Removal> removals, int removableNodeCount) {
 
     /**
      * The result of removing one node.

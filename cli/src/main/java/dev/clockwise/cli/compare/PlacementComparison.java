@@ -38,7 +38,7 @@ final class PlacementComparison {
         List<Candidate> candidates = Candidates.of(scenario.topology());
         for (int i = 0; i < candidates.size(); i++) {
             Candidate candidate = candidates.get(i);
-            Optional<String> skipReason = candidate.skipReason(scenario.activeNodes());
+            Optional<String> skipReason = candidate.skipReason(scenario.activeNodeCount());
             if (skipReason.isPresent()) {
                 skipped.add(new Skipped(candidate, skipReason.get()));
             } else {

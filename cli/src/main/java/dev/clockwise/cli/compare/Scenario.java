@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
  * The node addition and removals that {@code compare} simulates for every placement.
  *
  * @param topology the original topology
- * @param joiner the node to add
- * @param leaver the id of the node to remove, or empty to remove each node in turn
+ * @param addedNode the node to add
+ * @param removedNodeId the id of the node to remove, or empty to remove each node in turn
  */
-record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
+record Scenario(Topology topology, Node addedNode, Optional<String> removedNodeId) {
 
     /** Creates the default scenario: add a node of average weight, and remove each node in turn. */
     static Scenario of(Topology topology) {
-        Node joiner = Node.of(unusedId(topology)).withWeight(meanWeight(topology));
-        return of(topology, joiner, Optional.empty());
+        Node addedNode = Node.of(unusedId(topology)).withWeight(meanWeight(topology));
+        return of(topology, addedNode, Optional.empty());
     }
 
     /**
-     * Creates a scenario that adds {@code joiner} to the zone with the fewest nodes. The epoch is irrelevant here and
+     * Creates a scenario that adds {@code addedNode} to the zone with the fewest nodes. The epoch is irrelevant here and
      * is reset to 1.
      */
-    static Scenario of(Topology topology, Node joiner, Optional<String> leaver) {
-        Node zoned = joiner.withZone(smallestZone(topology));
-        return new Scenario(topology.withEpoch(1), Listing.joining(zoned, topology), leaver);
+    static Scenario of(Topology topology, Node addedNode, Optional<String> removedNodeId) {
+        Node zoned = addedNode.withZone(smallestZone(topology));
+        return new Scenario(topology.withEpoch(1), Listing.joining(zoned, topology), removedNodeId);
     }
 
     private static String unusedId(Topology topology) {
@@ -88,12 +88,12 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
     }
 
     /** Returns the number of nodes with a positive weight. */
-    int activeNodes() {
+    int activeNodeCount() {
         return (int) active(topology).count();
     }
 
     /** Returns the number of distinct zones among the active nodes. */
-    int zones() {
+    int zoneCount() {
         return (int) active(topology)
                 .map(Node::zone)
                 .filter(Objects::nonNull)

@@ -28,23 +28,23 @@ final class SuccessorAnalysis {
     /** The portion of a failed node's keys that one successor takes over. */
     private static final class Takeover {
         private final int successor;
-        private final KeyMeasure.Tally tally;
+        private final KeyMeasure.Tally accumulator;
         private long arcs;
 
-        Takeover(int successor, KeyMeasure.Tally tally) {
+        Takeover(int successor, KeyMeasure.Tally accumulator) {
             this.successor = successor;
-            this.tally = tally;
+            this.accumulator = accumulator;
         }
     }
 
-    private final Arcs spans;
+    private final Arcs ranges;
     private final List<Balance.NodeShare> nodes = new ArrayList<>();
     private final List<Map<Integer, Takeover>> takeoversByNode = new ArrayList<>();
     private final Function<Node, Share> capacity;
-    private final List<Balance.NodeShare> fullestFirst;
+    private final List<Balance.NodeShare> mostLoadedFirst;
 
     SuccessorAnalysis(Placement placement, Function<Node, Share> capacity) {
-        this.spans = (Arcs) (placement.ownership() instanceof Slots ? placement : withoutZones(placement)).ownership();
+        this.ranges = (Arcs) (placement.ownership() instanceof Slots ? placement : withoutZones(placement)).ownership();
         this.capacity = capacity;
         for (Balance.NodeShare nodeShare : Balance.of(placement).nodes()) {
             if (nodeShare.node().isActive()) {
@@ -52,10 +52,10 @@ final class SuccessorAnalysis {
                 takeoversByNode.add(new HashMap<>());
             }
         }
-        fullestFirst = new ArrayList<>(nodes);
-        fullestFirst.sort(Comparator.comparing(
+        mostLoadedFirst = new ArrayList<>(nodes);
+        mostLoadedFirst.sort(Comparator.comparing(
                 nodeShare -> nodeShare.share().over(capacity.apply(nodeShare.node())), Comparator.reverseOrder()));
-        assignCells(KeyMeasure.of(placement.keyHash()));
+        computeTakeovers(KeyMeasure.of(placement.keyHash()));
     }
 
     /**
@@ -64,9 +64,9 @@ final class SuccessorAnalysis {
      */
     static boolean supports(Placement placement) {
         return Candidates.hasMinimalMovement(placement.topology().rule())
-                && placement.ownership() instanceof Arcs spans
-                && (!(spans instanceof Slots)
-                        || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
+                && placement.ownership() instanceof Arcs ranges
+                && (!(ranges instanceof Slots)
+                        || (long) ranges.cells() * ranges.nodes().size() <= 1L << 27);
     }
 
     /** Returns the movement caused by removing each active node. Requires at least two active nodes. */
@@ -91,19 +91,19 @@ final class SuccessorAnalysis {
         return Placement.of(Topology.of(topology.rule(), nodes));
     }
 
-    private void assignCells(KeyMeasure measure) {
+    private void computeTakeovers(KeyMeasure measure) {
         Map<String, Integer> indexById = new HashMap<>();
-        spans.nodes().forEach(node -> indexById.put(node.id(), indexById.size()));
-        int last = spans.cells() - 1;
-        int previousOwner = spans.ownerNumber(last);
+        ranges.nodes().forEach(node -> indexById.put(node.id(), indexById.size()));
+        int last = ranges.cells() - 1;
+        int previousOwner = ranges.ownerNumber(last);
         int previousSuccessor = successorOf(last, indexById);
         for (int cell = 0; cell <= last; cell++) {
-            int owner = spans.ownerNumber(cell);
+            int owner = ranges.ownerNumber(cell);
             int successor = successorOf(cell, indexById);
             Takeover takeover = takeoversByNode
                     .get(owner)
                     .computeIfAbsent(successor, number -> new Takeover(number, measure.tally()));
-            takeover.tally.add(spans.start(cell), spans.end(cell));
+            takeover.accumulator.add(ranges.start(cell), ranges.end(cell));
             takeover.arcs += owner == previousOwner && successor == previousSuccessor ? 0 : 1;
             previousOwner = owner;
             previousSuccessor = successor;
@@ -111,22 +111,22 @@ final class SuccessorAnalysis {
     }
 
     private int successorOf(int cell, Map<String, Integer> indexById) {
-        return spans instanceof Slots slots
+        return ranges instanceof Slots slots
                 ? slots.heirNumber(cell)
-                : indexById.getOrDefault(spans.owners(cell, 2).get(1).id(), -1);
+                : indexById.getOrDefault(ranges.owners(cell, 2).get(1).id(), -1);
     }
 
     /**
-     * Computes the effect of one node's failure. Only its successors and the previously fullest surviving node can be
-     * the fullest afterward.
+     * Computes the effect of one node's failure. The most loaded node afterward is either one of its successors or the
+     * surviving node that was most loaded before.
      */
     private NodeFailure failure(int failedIndex) {
-        List<Balance.NodeShare> after = new ArrayList<>(fullestFirst.subList(0, 2));
+        List<Balance.NodeShare> after = new ArrayList<>(mostLoadedFirst.subList(0, 2));
         after.remove(nodes.get(failedIndex));
         for (Takeover takeover : takeoversByNode.get(failedIndex).values()) {
             Balance.NodeShare successor = nodes.get(takeover.successor);
             after.add(new Balance.NodeShare(
-                    successor.node(), successor.share().plus(takeover.tally.share()), successor.ideal()));
+                    successor.node(), successor.share().plus(takeover.accumulator.share()), successor.ideal()));
         }
         return NodeFailure.of(nodes.get(failedIndex).node(), after, capacity);
     }

@@ -48,6 +48,6 @@ final class DialectsJson {
     private void writeAttribute(Attribute attribute) {
         json.object(() -> json.text("name", attribute.name())
                 .text("words", attribute.words())
-                .flag("required", attribute.required()));
+                .bool("required", attribute.required()));
     }
 }

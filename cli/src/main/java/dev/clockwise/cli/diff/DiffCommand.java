@@ -103,8 +103,8 @@ public final class DiffCommand extends ReportCommand {
 
     private DiffReport compareDocuments(NamedTopology left) {
         NamedTopology right = NamedTopology.read(documents.get(1));
-        Placement before = TopologyOptions.place(terminal, left.topology());
-        Placement after = TopologyOptions.place(terminal, right.topology());
+        Placement before = TopologyOptions.buildPlacement(terminal, left.topology());
+        Placement after = TopologyOptions.buildPlacement(terminal, right.topology());
         Difference exact = Difference.isExact(before, after)
                 ? BusyIndicator.run(terminal, "comparing", () -> Difference.between(before, after))
                 : null;
@@ -139,7 +139,7 @@ public final class DiffCommand extends ReportCommand {
     }
 
     private DiffReport compareWithRecordedOwners(NamedTopology left, KeySource source) {
-        Placement placement = TopologyOptions.place(terminal, left.topology());
+        Placement placement = TopologyOptions.buildPlacement(terminal, left.topology());
         RecordedOwners recorded = RecordedOwners.read(source, placement, terminal);
         KeyDifference counted = recorded.difference();
         Diagnosis diagnosis = counted.different() == 0

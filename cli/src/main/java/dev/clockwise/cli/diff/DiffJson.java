@@ -20,7 +20,7 @@ final class DiffJson {
     }
 
     void write() {
-        json.flag("alike", diff.isIdentical());
+        json.bool("alike", diff.isIdentical());
         writeSide("left", diff.left());
         writeSide("right", diff.right());
         json.array("onlyLeft", diff.nodes().onlyLeft(), node -> json.text(node.id()));
@@ -75,7 +75,7 @@ final class DiffJson {
     }
 
     private void writeDiagnosis(Diagnosis diagnosis) {
-        json.flag("whole", diagnosis.isWhole());
+        json.bool("whole", diagnosis.isWhole());
         json.objects("causes", diagnosis.causes(), this::writeCause);
         diagnosis
                 .setting()
@@ -85,7 +85,7 @@ final class DiffJson {
                                 .text("parameter", setting.name())
                                 .text("value", setting.wanted())));
         json.objects("parts", diagnosis.parts(), this::writeCause);
-        json.flag("differentKinds", diagnosis.isOfDifferentKinds());
+        json.bool("differentKinds", diagnosis.isOfDifferentKinds());
     }
 
     private void writeCause(Cause cause) {
@@ -95,6 +95,6 @@ final class DiffJson {
                 .text("left", change.left())
                 .text("right", change.right());
         json.share("rest", cause.rest());
-        json.flag("exact", cause.exact());
+        json.bool("exact", cause.exact());
     }
 }

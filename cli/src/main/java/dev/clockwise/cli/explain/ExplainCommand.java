@@ -50,7 +50,7 @@ public final class ExplainCommand extends ReportCommand {
     @Override
     public Integer call() {
         NamedTopology named = topology.read(terminal);
-        Placement placement = TopologyOptions.place(terminal, named.topology());
+        Placement placement = TopologyOptions.buildPlacement(terminal, named.topology());
         int nodeCount = copies.orReplicasOf(named.topology());
         Explanation explanation = explain(placement, nodeCount);
         KeyReplicaSet replicaSet = KeyReplicaSet.of(

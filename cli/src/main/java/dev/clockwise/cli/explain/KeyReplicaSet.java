@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The nodes that store one key in a replicated topology.
  *
  * @param members the nodes, in preference list order
- * @param unavailable whether a recorded outage left the key without an in-sync copy, regardless of the current node
- *     states
+ * @param unavailable whether the topology records that all copies of the key were out of sync at the same time, which
+ *     makes the key unavailable regardless of the current node states
  */
 record KeyReplicaSet(List<Member> members, boolean unavailable) {
 

@@ -34,7 +34,7 @@ public final class HotCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private AdminOption admins = new AdminOption();
+    private AdminOption adminOption = new AdminOption();
 
     @Option(names = "--watch", description = "Print a report every two seconds, until Ctrl-C.")
     private boolean watch;
@@ -48,14 +48,14 @@ public final class HotCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<RouterLoad> previous = admins.fetchLoad();
+        List<RouterLoad> previous = adminOption.fetchLoad();
         while (true) {
             TimeUnit.SECONDS.sleep(watch ? 2 : 1); // SENT/S is computed from two consecutive samples
-            List<RouterLoad> current = admins.fetchLoad();
+            List<RouterLoad> current = adminOption.fetchLoad();
             HotReport report = HotReport.of(previous, current);
             if (!watch) {
                 terminal.printIgnoringBrokenPipe(() -> print(report));
-                return report.hot().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
+                return report.hotKeys().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
             }
             print(report);
             if (!json) {

@@ -11,13 +11,13 @@ final class HotJson {
     private HotJson() {}
 
     static void write(HotReport report, Json json) {
-        json.number("routers", report.routers())
+        json.number("routers", report.routerCount())
                 .objects(
                         "nodes",
                         report.nodes(),
                         node -> json.text("id", node.id())
-                                .number("commandsPerSecond", node.commands())
-                                .number("sentPerSecond", node.sent()))
+                                .number("commandsPerSecond", node.commandsPerSecond())
+                                .number("sentPerSecond", node.sentPerSecond()))
                 .objects("keys", report.keys(), key -> write(key, json));
     }
 
@@ -29,12 +29,12 @@ final class HotJson {
         Instant since = key.hotSince();
         json.text("digest", key.digest())
                 .text("node", key.node())
-                .number("commandsPerSecond", key.commands())
+                .number("commandsPerSecond", key.commandsPerSecond())
                 .number("readsPerSecond", key.reads())
                 .number("writesPerSecond", key.writes())
                 .number("partOfNode", key.shareOfNodeLoad())
                 .text("hotSince", since == null ? null : since.toString())
                 .text("remedy", key.remedy())
-                .flag("cached", key.cached());
+                .bool("cached", key.cached());
     }
 }

@@ -15,17 +15,20 @@ final class HotText {
     private HotText() {}
 
     static void print(HotReport report, Terminal terminal) {
-        List<BusyKey> hot = report.hot();
+        List<BusyKey> hot = report.hotKeys();
         terminal.println(
                 Styled.bold(hot.isEmpty() ? "no hot keys" : Formatting.plural(hot.size(), "hot key")),
-                " on " + Formatting.plural(report.routers(), "router") + " (sampled over 10 seconds; SENT/S is exact)");
+                " on " + Formatting.plural(report.routerCount(), "router")
+                        + " (sampled over 10 seconds; SENT/S is exact)");
         if (!report.keys().isEmpty()) {
             terminal.println();
             keyTable(report).print(terminal);
         }
         terminal.println();
         TextTable nodes = new TextTable("NODE", ">ASKED/S", ">SENT/S");
-        report.nodes().forEach(node -> nodes.addRow(node.id(), formatRate(node.commands()), formatRate(node.sent())));
+        report.nodes()
+                .forEach(node -> nodes.addRow(
+                        node.id(), formatRate(node.commandsPerSecond()), formatRate(node.sentPerSecond())));
         nodes.print(terminal);
         if (!hot.isEmpty()) {
             terminal.println();

@@ -68,13 +68,13 @@ public final class ImportCommand implements Callable<Integer> {
     private @Nullable String poolName;
 
     @Option(names = "--all", description = "Import every hash-based pool into its own file in the --out directory.")
-    private boolean all;
+    private boolean importAll;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
             description = "Output file, or output directory with --all (default: standard output).")
-    private @Nullable Path out;
+    private @Nullable Path outputPath;
 
     private boolean warned;
 
@@ -84,10 +84,10 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (all && poolName != null) {
+        if (importAll && poolName != null) {
             throw new CliException("--all and --pool are mutually exclusive");
         }
-        if (all && out == null) {
+        if (importAll && outputPath == null) {
             throw new CliException("--all writes one file per pool: specify a directory with --out DIR");
         }
         byte[] content = readInput();
@@ -152,9 +152,9 @@ public final class ImportCommand implements Callable<Integer> {
         List<Pool> importable =
                 pools.stream().filter(pool -> pool.refusal().isEmpty()).toList();
         if (importable.isEmpty()) {
-            return List.of(pools.get(0)); // importing it fails with the reason
+            return List.of(pools.get(0)); // no pool is importable, so let the import of the first one report why
         }
-        if (importable.size() > 1 && !all) {
+        if (importable.size() > 1 && !importAll) {
             throw new CliException(configuration.name() + " has " + importable.size() + " pools ("
                     + Formatting.list(
                             importable.stream()
@@ -176,18 +176,18 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private void write(Configuration configuration, Map<Pool, String> documents) {
-        if (out == null) {
+        if (outputPath == null) {
             documents.values().forEach(terminal.out()::print);
             terminal.out().flush();
             return;
         }
         Map<Path, String> files = new LinkedHashMap<>();
-        documents.forEach((pool, document) -> files.put(target(out, pool), document));
+        documents.forEach((pool, document) -> files.put(target(outputPath, pool), document));
         validateTargets(configuration, files, documents.size());
         List<AtomicOutputFile> writers = new ArrayList<>();
         try {
-            if (all) {
-                createDirectory(out);
+            if (importAll) {
+                createDirectory(outputPath);
             }
             files.forEach((target, document) -> {
                 AtomicOutputFile writer = new AtomicOutputFile(target, true);
@@ -199,12 +199,12 @@ public final class ImportCommand implements Callable<Integer> {
             writers.forEach(AtomicOutputFile::close);
         }
         for (Pool pool : documents.keySet()) { // use standard error, because --out may be standard output
-            terminal.printErr("wrote the topology of pool " + pool.name() + " to " + target(out, pool));
+            terminal.printErr("wrote the topology of pool " + pool.name() + " to " + target(outputPath, pool));
         }
     }
 
     private Path target(Path output, Pool pool) {
-        return all ? output.resolve(fileName(pool)) : output;
+        return importAll ? output.resolve(fileName(pool)) : output;
     }
 
     private void validateTargets(Configuration configuration, Map<Path, String> files, int poolCount) {

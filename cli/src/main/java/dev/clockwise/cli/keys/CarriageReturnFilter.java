@@ -19,20 +19,20 @@ final class CarriageReturnFilter extends FilterInputStream {
     }
 
     /** Returns a stream with LF line endings. Detection stops at the first LF, so interactive input is not delayed. */
-    static InputStream wrapIfNeeded(InputStream text) throws IOException {
+    static InputStream wrapIfNeeded(InputStream input) throws IOException {
         byte[] head = new byte[PROBE_BYTES];
         int length = 0;
         boolean sawNewline = false;
         boolean sawCarriageReturn = false;
         int read = 0;
-        while (!sawNewline && length < PROBE_BYTES && (read = text.read(head, length, PROBE_BYTES - length)) >= 0) {
+        while (!sawNewline && length < PROBE_BYTES && (read = input.read(head, length, PROBE_BYTES - length)) >= 0) {
             for (int end = length + read; length < end; length++) {
                 sawNewline |= head[length] == '\n';
                 sawCarriageReturn |= head[length] == '\r';
             }
         }
         PushbackInputStream replay =
-                new PushbackInputStream(read < 0 ? InputStream.nullInputStream() : text, PROBE_BYTES) {
+                new PushbackInputStream(read < 0 ? InputStream.nullInputStream() : input, PROBE_BYTES) {
                     /** Returns pushed-back bytes immediately instead of blocking for more. */
                     @Override
                     public int read(byte[] buffer, int offset, int maxLength) throws IOException {

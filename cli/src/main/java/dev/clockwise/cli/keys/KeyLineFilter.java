@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
  */
 final class KeyLineFilter implements KeyReader.BatchSink {
 
-    private static final String TITLE = "[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']?";
-    private static final Pattern HEADER = Pattern.compile("(?i)" + TITLE);
-    private static final Pattern COLUMNS = Pattern.compile("(?is)" + TITLE + "[,;].*|sep=.|[^,]+,+|[^\t]+\t[^\t].*");
+    private static final String KEY_COLUMN_TITLE = "[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']?";
+    private static final Pattern HEADER = Pattern.compile("(?i)" + KEY_COLUMN_TITLE);
+    private static final Pattern MULTIPLE_COLUMNS =
+            Pattern.compile("(?is)" + KEY_COLUMN_TITLE + "[,;].*|sep=.|[^,]+,+|[^\t]+\t[^\t].*");
 
     private final KeyReader.BatchSink sink;
     private final InputWarnings warnings = new InputWarnings();
@@ -114,7 +115,7 @@ final class KeyLineFilter implements KeyReader.BatchSink {
             warnings.add("skipped " + Formatting.quoted(line) + " as a header row: remove that line");
             return true;
         }
-        if (COLUMNS.matcher(line).matches()) {
+        if (MULTIPLE_COLUMNS.matcher(line).matches()) {
             warnings.add("the input appears to have several columns (" + Formatting.quoted(line)
                     + "), but each whole line is read as one key: keep only the key column");
         } else if (line.indexOf('\r') >= 0) {

@@ -151,7 +151,7 @@ public final class AdminOption {
                                     + " does not have the endpoint that this command uses: check the URL, or upgrade that router");
                 }
                 throw new CliException(adminUrl + " returned status " + status + ": "
-                        + Formatting.message(error, 300).replace("cluster=NAME", "--cluster NAME"));
+                        + Formatting.abbreviateMessage(error, 300).replace("cluster=NAME", "--cluster NAME"));
             }
             return reader.apply(response, body);
         } catch (DocumentException | DateTimeParseException | NumberFormatException e) {

@@ -28,7 +28,7 @@ public record BusyKey(
     public static final String NEAR_CACHE = "near-cache";
     public static final String SUB_KEYS = "sub-keys";
 
-    public double commands() {
+    public double commandsPerSecond() {
         return reads + writes;
     }
 

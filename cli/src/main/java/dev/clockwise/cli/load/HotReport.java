@@ -12,20 +12,20 @@ import java.util.stream.Stream;
 /**
  * Node and key load, aggregated over several routers.
  *
- * @param routers the number of routers queried
+ * @param routerCount the number of routers queried
  * @param keys the ten busiest keys plus all hot keys, busiest first
  */
-public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
+public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> keys) {
 
     private static final int TOP_KEYS = 10;
 
     /**
      * The load of a node, in commands per second.
      *
-     * @param commands the sampled rate of client commands for the node's keys
-     * @param sent the exact rate of requests sent to the node
+     * @param commandsPerSecond the sampled rate of client commands for the node's keys
+     * @param sentPerSecond the exact rate of requests sent to the node
      */
-    public record NodeLoad(String id, double commands, double sent) {}
+    public record NodeLoad(String id, double commandsPerSecond, double sentPerSecond) {}
 
     /** Builds a report from two samples. Both lists must have one entry per router, in the same order. */
     public static HotReport of(List<RouterLoad> before, List<RouterLoad> after) {
@@ -37,14 +37,17 @@ public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
                     .forEach((id, rate) -> nodes.merge(
                             id,
                             new NodeLoad(id, rate, sentRate(id, first, last)),
-                            (a, b) -> new NodeLoad(id, a.commands() + b.commands(), a.sent() + b.sent())));
+                            (a, b) -> new NodeLoad(
+                                    id,
+                                    a.commandsPerSecond() + b.commandsPerSecond(),
+                                    a.sentPerSecond() + b.sentPerSecond())));
         }
         List<BusyKey> keys = after.stream()
                 .flatMap(router -> router.keys().stream())
                 .map(BusyKey::digest)
                 .distinct()
                 .map(digest -> aggregate(digest, after))
-                .sorted(Comparator.comparingDouble(BusyKey::commands).reversed())
+                .sorted(Comparator.comparingDouble(BusyKey::commandsPerSecond).reversed())
                 .toList();
         return new HotReport(
                 after.size(),
@@ -69,15 +72,16 @@ public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
      * Aggregates one key over all routers. The key is hot if it is hot on any router. If any router recommends
      * splitting it, that takes precedence over caching.
      */
-    private static BusyKey aggregate(String digest, List<RouterLoad> routers) {
+    private static BusyKey aggregate(String digest, List<RouterLoad> routerLoads) {
         List<BusyKey> reports =
-                routers.stream().flatMap(router -> find(digest, router)).toList();
+                routerLoads.stream().flatMap(router -> find(digest, router)).toList();
         BusyKey named =
                 reports.stream().filter(key -> key.name() != null).findFirst().orElse(reports.get(0));
         double reads = reports.stream().mapToDouble(BusyKey::reads).sum();
         double writes = reports.stream().mapToDouble(BusyKey::writes).sum();
-        double nodeRate =
-                routers.stream().mapToDouble(router -> nodeRate(named, router)).sum();
+        double nodeRate = routerLoads.stream()
+                .mapToDouble(router -> nodeRate(named, router))
+                .sum();
         List<String> remedies = reports.stream().map(BusyKey::remedy).toList();
         Instant since = reports.stream()
                 .flatMap(key -> Stream.ofNullable(key.hotSince()))
@@ -103,12 +107,12 @@ public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
     private static double nodeRate(BusyKey key, RouterLoad router) {
         return find(key.digest(), router)
                 .filter(reported -> reported.shareOfNodeLoad() > 0)
-                .mapToDouble(reported -> reported.commands() / reported.shareOfNodeLoad())
+                .mapToDouble(reported -> reported.commandsPerSecond() / reported.shareOfNodeLoad())
                 .findFirst()
                 .orElse(router.rates().getOrDefault(key.node(), 0.0));
     }
 
-    public List<BusyKey> hot() {
+    public List<BusyKey> hotKeys() {
         return keys.stream().filter(key -> key.hotSince() != null).toList();
     }
 }

@@ -27,7 +27,7 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
     /** Forecasts the load after the given movement. */
     public static LoadForecast of(MeasuredLoad load, Movement movement) {
         return new LoadForecast(
-                movement.before().topology(), movement.after().topology(), load.nodes(), load.forecast(movement));
+                movement.before().topology(), movement.after().topology(), load.ratesByNode(), load.forecast(movement));
     }
 
     /** Returns the current ratio of the busiest node's load to the mean. */

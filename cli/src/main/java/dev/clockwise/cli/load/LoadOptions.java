@@ -19,11 +19,11 @@ import picocli.CommandLine.Option;
 /** Options for measuring node load through running routers. */
 public final class LoadOptions {
 
-    /** With fewer commands, the measurement is dominated by noise. */
+    /** Minimum average number of commands per node in a measurement. With fewer, noise dominates the result. */
     private static final int MIN_COMMANDS_PER_NODE = 100;
 
     @Mixin
-    private AdminOption admins = new AdminOption();
+    private AdminOption adminOption = new AdminOption();
 
     @Option(
             names = "--seconds",
@@ -33,13 +33,13 @@ public final class LoadOptions {
 
     /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
-        return admins.isGiven();
+        return adminOption.isGiven();
     }
 
     /** Measures the rate of commands that the routers send to each active node. Blocks for {@code --seconds}. */
     public MeasuredLoad measure(Topology topology, Terminal terminal) {
         int durationSeconds = NumericOptions.parseInt("--seconds", seconds, 1, 3600, "10");
-        List<RouterLoad> before = admins.fetchLoad();
+        List<RouterLoad> before = adminOption.fetchLoad();
         requireSameNodes(before, topology);
         List<RouterLoad> after =
                 BusyIndicator.run(terminal, "measuring the load", () -> fetchLoadAfter(durationSeconds));
@@ -48,18 +48,18 @@ public final class LoadOptions {
         Map<String, Double> rates = new LinkedHashMap<>();
         report.nodes().stream()
                 .filter(node -> topology.node(node.id()).filter(Node::isActive).isPresent())
-                .forEach(node -> rates.put(node.id(), node.sent()));
+                .forEach(node -> rates.put(node.id(), node.sentPerSecond()));
         MeasuredLoad load = new MeasuredLoad(
                 rates,
-                report.hot().stream()
+                report.hotKeys().stream()
                         .filter(key -> !key.cached() || hadManyCacheMisses(key, report))
                         .toList());
         long minCommands = (long) MIN_COMMANDS_PER_NODE * rates.size();
-        if (load.total() * durationSeconds < minCommands) {
-            throw new CliException(
-                    "the routers sent only " + Formatting.plural(Math.round(load.total() * durationSeconds), "command")
-                            + " in " + durationSeconds + " s, but a measurement needs " + Formatting.count(minCommands)
-                            + ": raise --seconds, or measure while more traffic reaches the nodes");
+        if (load.totalRate() * durationSeconds < minCommands) {
+            throw new CliException("the routers sent only "
+                    + Formatting.plural(Math.round(load.totalRate() * durationSeconds), "command")
+                    + " in " + durationSeconds + " s, but a measurement needs " + Formatting.count(minCommands)
+                    + ": raise --seconds, or measure while more traffic reaches the nodes");
         }
         return load;
     }
@@ -71,7 +71,8 @@ public final class LoadOptions {
     private static boolean hadManyCacheMisses(BusyKey key, HotReport report) {
         return report.nodes().stream()
                 .anyMatch(node -> node.id().equals(key.node())
-                        && node.sent() - (node.commands() - key.commands()) > key.commands() / 4);
+                        && node.sentPerSecond() - (node.commandsPerSecond() - key.commandsPerSecond())
+                                > key.commandsPerSecond() / 4);
     }
 
     private List<RouterLoad> fetchLoadAfter(int durationSeconds) {
@@ -81,7 +82,7 @@ public final class LoadOptions {
             Thread.currentThread().interrupt();
             throw new CliException("the measurement was interrupted: run it again", e);
         }
-        return admins.fetchLoad();
+        return adminOption.fetchLoad();
     }
 
     private static void requireSameNodes(List<RouterLoad> routers, Topology topology) {

@@ -15,20 +15,20 @@ import java.util.Optional;
 /**
  * The measured rate of commands that reach each node.
  *
- * @param nodes commands per second by active node id
- * @param keys the hot keys that are not absorbed by a near cache
+ * @param ratesByNode commands per second by active node id
+ * @param hotKeys the hot keys that are not absorbed by a near cache
  */
-public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
+public record MeasuredLoad(Map<String, Double> ratesByNode, List<BusyKey> hotKeys) {
 
     /** Returns the total commands per second. */
-    public double total() {
-        return nodes.values().stream().mapToDouble(Double::doubleValue).sum();
+    public double totalRate() {
+        return ratesByNode.values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
     /** Returns a warning if a single key has at least the mean node load, which changing weights cannot fix. */
     public Optional<String> hotKeyWarning() {
-        double mean = total() / nodes.size();
-        return keys.stream()
+        double mean = totalRate() / ratesByNode.size();
+        return hotKeys.stream()
                 .filter(key -> rateAtNode(key) >= mean)
                 .max(Comparator.comparingDouble(this::rateAtNode))
                 .map(key -> "Changing weights will not help: key " + key.displayName() + " alone receives "
@@ -41,7 +41,7 @@ public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
     }
 
     private double rateAtNode(BusyKey key) {
-        return Math.min(key.commands(), nodes.getOrDefault(key.node(), 0.0));
+        return Math.min(key.commandsPerSecond(), ratesByNode.getOrDefault(key.node(), 0.0));
     }
 
     /**
@@ -49,13 +49,13 @@ public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
      * new owner. All other load is assumed to be uniform over a node's keys.
      */
     public Map<String, Double> forecast(Movement movement) {
-        Map<String, Double> uniformLoad = new HashMap<>(nodes);
-        Map<String, Double> expected = new HashMap<>(nodes);
-        for (BusyKey key : keys) {
+        Map<String, Double> uniformLoad = new HashMap<>(ratesByNode);
+        Map<String, Double> expected = new HashMap<>(ratesByNode);
+        for (BusyKey key : hotKeys) {
             byte[] name = key.name();
             if (name != null && name.length == key.length()) {
                 // The key's rate is sampled, so it can exceed the node's exact rate.
-                double rate = Math.min(key.commands(), uniformLoad.getOrDefault(key.node(), 0.0));
+                double rate = Math.min(key.commandsPerSecond(), uniformLoad.getOrDefault(key.node(), 0.0));
                 uniformLoad.merge(key.node(), -rate, Double::sum);
                 expected.merge(key.node(), -rate, Double::sum);
                 expected.merge(movement.after().owner(name).id(), rate, Double::sum);

@@ -30,26 +30,26 @@ final class ClusterMove {
     /** The {@code move} options that also apply to Redis Cluster. */
     record Settings(
             Throttle throttle,
-            UnaryOperator<NodeOptions> nodes,
+            UnaryOperator<NodeOptions> nodeOptions,
             boolean allKeys,
             boolean yes,
             boolean force,
             boolean json) {}
 
     private final Terminal terminal;
-    private final TopologyLocation clusterName;
+    private final TopologyLocation location;
     private final Settings settings;
     private final Path recordFile;
     private final MoveProgress progress;
-    private final ClusterMoveOutput report;
+    private final ClusterMoveOutput output;
 
-    ClusterMove(Terminal terminal, TopologyLocation clusterName, Settings settings) {
+    ClusterMove(Terminal terminal, TopologyLocation location, Settings settings) {
         this.terminal = terminal;
-        this.clusterName = clusterName;
+        this.location = location;
         this.settings = settings;
-        recordFile = ClusterMoveRecord.file(clusterName);
+        recordFile = ClusterMoveRecord.file(location);
         progress = new MoveProgress(terminal, List.of());
-        report = new ClusterMoveOutput(terminal, clusterName, settings.json(), progress);
+        output = new ClusterMoveOutput(terminal, location, settings.json(), progress);
     }
 
     /** Runs the move and returns the exit code. */
@@ -65,7 +65,7 @@ final class ClusterMove {
         }
         WeightChange change = options.clusterChange();
         Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(recordFile);
-        return ClusterClient.withCluster(clusterName.withSecrets(), settings.nodes(), cluster -> {
+        return ClusterClient.withCluster(location.withSecrets(), settings.nodeOptions(), cluster -> {
             lastMove.map(ClusterMoveRecord::goal)
                     .filter(goal -> options.isCancel()
                             || options.isReverse()
@@ -73,8 +73,8 @@ final class ClusterMove {
                     .ifPresent(goal -> cluster.addFallbackSeeds(goal.replicas().keySet()));
             if (options.isCancel()) {
                 ClusterMover mover = ClusterMover.forCancel(
-                        lastMove.map(ClusterMoveRecord::goal).orElse(null), cluster, report);
-                mover.claim(cluster.settledSnapshot(List.of()), settings.force());
+                        lastMove.map(ClusterMoveRecord::goal).orElse(null), cluster, output);
+                mover.acquireLock(cluster.settledSnapshot(List.of()), settings.force());
                 return run(mover, null, lastMove.isPresent(), ClusterMover.Status.CANCELLED);
             }
             return move(cluster, options.isReverse() ? null : change, lastMove);
@@ -97,7 +97,7 @@ final class ClusterMove {
                 .filter(previous -> previous.options().equals(arguments));
         if (change == null && applicable.isEmpty()) {
             throw new CliException((lastMove.isEmpty()
-                            ? "no move of " + clusterName + " is recorded in "
+                            ? "no move of " + location + " is recorded in "
                                     + recordFile.toAbsolutePath().getParent() + ", so there is nothing to reverse"
                             : "the slots have changed since the last move, and --reverse would also undo"
                                     + " that change")
@@ -107,7 +107,7 @@ final class ClusterMove {
                 change == null ? applicable.orElseThrow().goal().reversed(snapshot) : SlotGoal.of(change, snapshot));
         ClusterSnapshot fullSnapshot =
                 extraServers.containsAll(goal.servers()) ? snapshot : readSnapshot(cluster, goal.servers());
-        report.printPlan(goal, fullSnapshot);
+        output.printPlan(goal, fullSnapshot);
         boolean hasChanges = !(goal.transfers(fullSnapshot).isEmpty()
                 && goal.joining(fullSnapshot).isEmpty()
                 && goal.leaving(fullSnapshot).isEmpty());
@@ -117,20 +117,20 @@ final class ClusterMove {
                     terminal,
                     "checking the servers",
                     () -> SlotPreflight.of(cluster, fullSnapshot, goal, settings.allKeys()));
-            report.printPreflight(preflight);
+            output.printPreflight(preflight);
             if (!confirm(preflight)) {
                 return ExitCodes.PROBLEM_FOUND;
             }
             bytesPerKey = preflight.bytes() / Math.max(1, preflight.keys());
         }
-        ClusterMover mover = ClusterMover.forGoal(goal, cluster, settings.throttle(), bytesPerKey, report);
-        mover.claim(fullSnapshot, settings.force());
+        ClusterMover mover = ClusterMover.forGoal(goal, cluster, settings.throttle(), bytesPerKey, output);
+        mover.acquireLock(fullSnapshot, settings.force());
         if (!goal.matches(readSnapshot(cluster, goal.servers()))) {
             throw new CliException(
                     "the slots have changed since this plan was made: run the command again; nothing was changed");
         }
-        boolean recorded = hasChanges || resumedGoal.isPresent();
-        if (recorded) {
+        boolean shouldRecord = hasChanges || resumedGoal.isPresent();
+        if (shouldRecord) {
             try {
                 new ClusterMoveRecord(goal, false).write(recordFile);
             } catch (IOException e) {
@@ -140,8 +140,8 @@ final class ClusterMove {
                         e);
             }
         }
-        try (MoveReporter reporter = report.startReporter(fullSnapshot, settings.nodes())) {
-            return run(mover, recorded ? goal : null, recorded, ClusterMover.Status.MOVED);
+        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.nodeOptions())) {
+            return run(mover, shouldRecord ? goal : null, shouldRecord, ClusterMover.Status.MOVED);
         }
     }
 
@@ -156,42 +156,45 @@ final class ClusterMove {
     }
 
     private boolean confirm(SlotPreflight preflight) {
-        if (preflight.has(PreflightFinding.Level.REFUSED)) {
-            report.printJson("refused", null);
+        if (preflight.hasFinding(PreflightFinding.Level.REFUSED)) {
+            output.printJson("refused", null);
             throw new CliException("a preflight check rejected this move ("
                     + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
         }
-        boolean risky = preflight.has(PreflightFinding.Level.RISK) && !settings.force();
+        boolean risky = preflight.hasFinding(PreflightFinding.Level.RISK) && !settings.force();
         boolean interactive = terminal.stdinIsTty() && !settings.json();
         if (!risky && (settings.yes() || (interactive && terminal.confirm("Move the slots now?")))) {
             return true;
         }
-        report.printJson("declined", null);
+        output.printJson("declined", null);
         terminal.warn(MoveText.notMovedMessage(risky, interactive));
         return false;
     }
 
     /**
-     * Runs the mover. The result is printed before the signal handler is closed, because after Ctrl-C closing it lets
-     * the JVM exit.
+     * Runs the mover and prints the result. Printing happens while the signal handler is still open, because after
+     * Ctrl-C the JVM exits as soon as the handler is closed.
      */
     @SuppressWarnings("try") // the signal handler only needs to stay open
     private int run(
-            ClusterMover mover, @Nullable SlotGoal recorded, boolean reversible, ClusterMover.Status expectedEnd) {
+            ClusterMover mover,
+            @Nullable SlotGoal recordedGoal,
+            boolean reversible,
+            ClusterMover.Status expectedStatus) {
         try (ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             ClusterMover.Result result;
             try (progress) {
                 result = mover.run();
             }
-            if (recorded != null && result.status() == ClusterMover.Status.MOVED) {
+            if (recordedGoal != null && result.status() == ClusterMover.Status.MOVED) {
                 try {
-                    new ClusterMoveRecord(recorded, true).write(recordFile);
+                    new ClusterMoveRecord(recordedGoal, true).write(recordFile);
                 } catch (IOException e) {
                     terminal.warn("warning: could not record the completed move in " + recordFile + " (" + e + ")");
                 }
             }
-            report.printResult(result, reversible);
-            return result.status() == expectedEnd
+            output.printResult(result, reversible);
+            return result.status() == expectedStatus
                     ? ExitCodes.OK
                     : result.status() == ClusterMover.Status.FAILED ? ExitCodes.ERROR : ExitCodes.PROBLEM_FOUND;
         }

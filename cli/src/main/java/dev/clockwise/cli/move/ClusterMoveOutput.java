@@ -33,7 +33,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     private static final int MAX_BIG_KEYS = 10;
 
     private final Terminal terminal;
-    private final TopologyLocation clusterName;
+    private final TopologyLocation location;
     private final boolean json;
     private final MoveProgress progress;
 
@@ -44,9 +44,9 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     private Consumer<MoveReport> progressPublisher = report -> {};
     private long lastUpdateNanos;
 
-    ClusterMoveOutput(Terminal terminal, TopologyLocation clusterName, boolean json, MoveProgress progress) {
+    ClusterMoveOutput(Terminal terminal, TopologyLocation location, boolean json, MoveProgress progress) {
         this.terminal = terminal;
-        this.clusterName = clusterName;
+        this.location = location;
         this.json = json;
         this.progress = progress;
         lastUpdateNanos = terminal.clock().getAsLong();
@@ -68,7 +68,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     void printPreflight(SlotPreflight checks) {
         preflight = checks;
         printText(() -> {
-            if (!checks.has(PreflightFinding.Level.REFUSED)) {
+            if (!checks.hasFinding(PreflightFinding.Level.REFUSED)) {
                 terminal.println(
                         Styled.bold("To move: " + Formatting.plural(checks.keys(), "key")),
                         ", about " + Formatting.bytes(checks.bytes()) + " of memory.");
@@ -76,7 +76,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
             }
             checks.findings()
                     .forEach(finding -> terminal.println(
-                            Styled.boldWarning(MoveText.level(finding) + " (" + finding.name() + "): "),
+                            Styled.boldWarning(MoveText.levelName(finding) + " (" + finding.name() + "): "),
                             finding.text()));
             terminal.println();
         });
@@ -101,7 +101,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
 
     /** Publishes progress to the routers' web pages until the returned reporter is closed. */
     MoveReporter startReporter(ClusterSnapshot snapshot, UnaryOperator<NodeOptions> options) {
-        ClusterAddress address = ClusterAddress.parse(clusterName.withSecrets());
+        ClusterAddress address = ClusterAddress.parse(location.withSecrets());
         MoveReporter reporter = new MoveReporter(
                 Stream.concat(snapshot.owners().stream(), joining.stream())
                         .distinct()
@@ -163,7 +163,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
                         " All nodes agree.");
             }
             if (reversible) {
-                terminal.println("To undo: " + MoveText.command(clusterName, SlotGoal.REVERSE));
+                terminal.println("To undo: " + MoveText.moveCommandLine(location, SlotGoal.REVERSE));
             }
         });
     }
@@ -172,7 +172,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     void printJson(String status, ClusterMover.@Nullable Result result) {
         if (json) {
             terminal.printIgnoringBrokenPipe(() -> Json.write(terminal.out(), out -> {
-                out.text("name", clusterName.toString()).text("end", status);
+                out.text("name", location.toString()).text("end", status);
                 out.object("plan", () -> {
                     SlotRanges.write(transfers, out);
                     out.array("joining", joining, out::text).array("leaving", leaving, out::text);
@@ -184,7 +184,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     }
 
     private static void write(SlotPreflight checks, Json out) {
-        out.number("keys", checks.keys()).number("bytes", checks.bytes()).flag("sawAll", checks.exact());
+        out.number("keys", checks.keys()).number("bytes", checks.bytes()).bool("sawAll", checks.exact());
         out.objects(
                 "bigKeys",
                 checks.bigKeys(),

@@ -63,7 +63,7 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
     /** Replaces the file atomically. */
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>(List.of(FORMAT));
-        lines.addAll(goal.lines());
+        lines.addAll(goal.toLines());
         lines.add(done ? DONE : BEGUN);
         Files.createDirectories(file.toAbsolutePath().getParent());
         Path tempFile = Files.write(

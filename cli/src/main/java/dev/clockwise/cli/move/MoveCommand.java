@@ -106,7 +106,7 @@ public final class MoveCommand implements Callable<Integer> {
     private ThrottleOption throttleOption = new ThrottleOption();
 
     @Mixin
-    private NodeTlsOptions trust = new NodeTlsOptions();
+    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
 
     @Option(names = "--all-keys", description = "Scan all keys for big keys before the move (default: scan a sample).")
     private boolean allKeys;
@@ -144,25 +144,25 @@ public final class MoveCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         MoveOptions options = MoveOptions.of(TopologyPublisher.commandLineForHistory(spec))
                 .withThrottle(throttleOption.throttle())
-                .withNodes(trust::applyTo)
+                .withNodes(tlsOptions::applyTo)
                 .withForce(force)
                 .withSaving(!noSave)
                 .withRouterTimeout(
                         Duration.ofSeconds(NumericOptions.parseInt("--patience", holdTimeoutSeconds, 1, 10, "1")));
-        TopologyLocation storeName = targetOptions.resolveStore(terminal);
-        if (storeName.isCluster()) {
+        TopologyLocation location = targetOptions.resolveStore(terminal);
+        if (location.isCluster()) {
             ClusterMove.Settings settings =
-                    new ClusterMove.Settings(options.throttle(), trust::applyTo, allKeys, yes, force, json);
-            return new ClusterMove(terminal, storeName, settings).run(targetOptions, spec);
+                    new ClusterMove.Settings(options.throttle(), tlsOptions::applyTo, allKeys, yes, force, json);
+            return new ClusterMove(terminal, location, settings).run(targetOptions, spec);
         }
-        storeName.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
+        location.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
         try (TopologySource source = BusyIndicator.run(
-                        terminal, "reading the topology", () -> TopologySource.open(storeName.withSecrets()));
+                        terminal, "reading the topology", () -> TopologySource.open(location.withSecrets()));
                 ProvisioningClient provisioner = new ProvisioningClient()) {
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
             if (targetOptions.isCancel()) {
-                return run(storeName, source, options, force ? Mover::cancelByForce : Mover::cancel);
+                return run(location, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
             Revision current = source.current();
             requireVersionsLeft(current);
@@ -170,34 +170,34 @@ public final class MoveCommand implements Callable<Integer> {
             Optional<LastMove> unfinished =
                     targetOptions.hasDocuments() ? Optional.empty() : RerunDetector.findUnfinished(source, options);
             if (unfinished.isPresent()) {
-                return resumeCleanup(storeName, source, options, unfinished.get());
+                return resumeCleanup(location, source, options, unfinished.get());
             }
-            NamedTopology before = new NamedTopology(storeName.toString(), current);
-            NamedTopology target = targetOptions.resolveTarget(storeName, before, source, terminal);
-            TopologyOptions.requireActive(target.topology());
-            AddressValidator.requireSupportedBy(storeName, target.topology());
-            Topology after = provisioner.provision(storeName, target.topology());
+            NamedTopology before = new NamedTopology(location.toString(), current);
+            NamedTopology target = targetOptions.resolveTarget(location, before, source, terminal);
+            TopologyOptions.requireActiveNode(target.topology());
+            AddressValidator.requireSupportedBy(location, target.topology());
+            Topology after = provisioner.provision(location, target.topology());
             progressTopologies = List.of(current.topology(), after);
             boolean enablesReplication =
                     targetOptions.setsReplicas() && current.storedReplicas() == 1 && after.replicas() > 1;
             replicated = enablesReplication || current.storedReplicas() > 1;
             if (MoveTargetOptions.equalIgnoringEpoch(current.topology(), after) && !enablesReplication) {
-                // The target is already in place, so at most cleanup remains. Do not let that cancel another user's
-                // move.
+                // The target topology is already active, so only cleanup can remain. The cleanup must not cancel
+                // another user's move.
                 TopologyPublisher.requireNoActiveMove(current, force);
             } else {
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
                 Preflight preflight = BusyIndicator.run(
-                                terminal, "checking the servers", () -> preflight(source, current, after))
-                        .with(targetOptions.checkStaleDocument(current, target, source))
-                        .with(checkColocation(current.topology(), after));
+                                terminal, "checking the servers", () -> runPreflight(source, current, after))
+                        .withFindings(targetOptions.checkStaleDocument(current, target, source))
+                        .withFindings(checkColocation(current.topology(), after));
                 preflight = noSave ? preflight.withoutSaving() : preflight;
                 if (!confirm(preflight, options.throttle())) {
-                    return reportNotMoved(storeName, preflight);
+                    return reportNotMoved(location, preflight);
                 }
             }
             return run(
-                    storeName,
+                    location,
                     source,
                     options,
                     mover -> targetOptions.setsReplicas()
@@ -206,25 +206,26 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private Preflight preflight(TopologySource source, Revision current, Topology after) {
+    private Preflight runPreflight(TopologySource source, Revision current, Topology after) {
         return targetOptions.setsReplicas()
-                ? Preflight.ofReplication(source, current, after, allKeys, trust::applyTo)
-                : Preflight.of(source, current, after, allKeys, trust::applyTo);
+                ? Preflight.ofReplication(source, current, after, allKeys, tlsOptions::applyTo)
+                : Preflight.of(source, current, after, allKeys, tlsOptions::applyTo);
     }
 
     /**
      * Finishes an interrupted run of the same command that already reached cutover. Only the cleanup runs, because
      * replanning could undo the move.
      */
-    private int resumeCleanup(TopologyLocation storeName, TopologySource source, MoveOptions options, LastMove last) {
+    private int resumeCleanup(
+            TopologyLocation location, TopologySource source, MoveOptions options, LastMove lastMove) {
         terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
         if (!yes && !(isInteractive() && terminal.confirm("Delete them now?"))) {
-            printJson(storeName, "declined");
+            printJson(location, "declined");
             terminal.warn(
                     "not finished" + (isInteractive() ? "" : ": add --yes to delete them") + "; nothing was changed");
             return ExitCodes.PROBLEM_FOUND;
         }
-        return run(storeName, source, options, mover -> mover.move(last.before(), last.after()));
+        return run(location, source, options, mover -> mover.move(lastMove.before(), lastMove.after()));
     }
 
     /** Guards against version overflow, because a move that ran out of version numbers could not even be canceled. */
@@ -293,7 +294,8 @@ public final class MoveCommand implements Callable<Integer> {
         knownBigKeys = preflight.bigKeys();
         jsonReport.add(preflight);
         printText(() -> text.printPreflight(preflight, throttle, replicated));
-        if (preflight.has(PreflightFinding.Level.REFUSED) || (preflight.has(PreflightFinding.Level.RISK) && !force)) {
+        if (preflight.hasFinding(PreflightFinding.Level.REFUSED)
+                || (preflight.hasFinding(PreflightFinding.Level.RISK) && !force)) {
             return false;
         }
         return yes || (isInteractive() && terminal.confirm("Move the keys now?"));
@@ -306,42 +308,43 @@ public final class MoveCommand implements Callable<Integer> {
         return terminal.stdinIsTty() && !json;
     }
 
-    private int reportNotMoved(TopologyLocation storeName, Preflight preflight) {
-        boolean refused = preflight.has(PreflightFinding.Level.REFUSED);
-        printJson(storeName, refused ? "refused" : "declined");
+    private int reportNotMoved(TopologyLocation location, Preflight preflight) {
+        boolean refused = preflight.hasFinding(PreflightFinding.Level.REFUSED);
+        printJson(location, refused ? "refused" : "declined");
         if (refused) {
             throw new CliException("a preflight check rejected this move ("
                     + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
         }
-        terminal.warn(MoveText.notMovedMessage(preflight.has(PreflightFinding.Level.RISK) && !force, isInteractive()));
+        terminal.warn(
+                MoveText.notMovedMessage(preflight.hasFinding(PreflightFinding.Level.RISK) && !force, isInteractive()));
         return ExitCodes.PROBLEM_FOUND;
     }
 
     /**
-     * Runs the mover. The result is printed before the signal handler is closed, because after Ctrl-C closing it lets
-     * the JVM exit.
+     * Runs the mover and prints the result. Printing happens while the signal handler is still open, because after
+     * Ctrl-C the JVM exits as soon as the handler is closed.
      */
     @SuppressWarnings("try") // the signal handler only needs to stay open
     private int run(
-            TopologyLocation storeName, TopologySource source, MoveOptions options, Function<Mover, MoveOutcome> work) {
+            TopologyLocation location, TopologySource source, MoveOptions options, Function<Mover, MoveOutcome> work) {
         MoveProgress progress =
                 replicated ? MoveProgress.forReplicated(terminal) : new MoveProgress(terminal, knownBigKeys);
         try (MoveReporter reporter = new MoveReporter(
                         progressTopologies.stream()
-                                .flatMap(topology -> MoveReporter.nodesOf(topology).stream())
+                                .flatMap(topology -> MoveReporter.reportingNodes(topology).stream())
                                 .toList(),
-                        trust.applyTo(NodeOptions.of("clockwise")));
+                        tlsOptions.applyTo(NodeOptions.of("clockwise")));
                 Mover mover = Mover.open(source, options.withProgress(new PublishingProgress(progress, reporter)));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             Revision before = source.current();
             MoveOutcome outcome;
             try (progress) {
-                outcome = runWithCommentBackup(storeName, before, () -> work.apply(mover), progress::printLine);
+                outcome = runWithCommentBackup(location, before, () -> work.apply(mover), progress::printLine);
             }
             jsonReport.add(outcome);
-            printJson(storeName, outcome.status().name().toLowerCase(Locale.ROOT));
-            printText(() -> text.printOutcome(outcome, targetOptions.hasExplicitStore() ? storeName : null, before));
-            text.printProblem(outcome, storeName);
+            printJson(location, outcome.status().name().toLowerCase(Locale.ROOT));
+            printText(() -> text.printOutcome(outcome, targetOptions.hasExplicitStore() ? location : null, before));
+            text.printProblem(outcome, location);
             if (outcome.originalsKept()) {
                 return ExitCodes.PROBLEM_FOUND;
             }
@@ -355,8 +358,8 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private MoveOutcome runWithCommentBackup(
-            TopologyLocation storeName, Revision before, Supplier<MoveOutcome> work, Consumer<String> notes) {
-        Path file = storeName.file();
+            TopologyLocation location, Revision before, Supplier<MoveOutcome> work, Consumer<String> notes) {
+        Path file = location.file();
         if (file == null || !jsonReport.hasPlan()) {
             return work.get();
         }
@@ -371,10 +374,10 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private void printJson(TopologyLocation storeName, String status) {
+    private void printJson(TopologyLocation location, String status) {
         if (json) {
             terminal.printIgnoringBrokenPipe(
-                    () -> Json.write(terminal.out(), out -> jsonReport.write(storeName, status, out)));
+                    () -> Json.write(terminal.out(), out -> jsonReport.write(location, status, out)));
         }
     }
 }

@@ -33,15 +33,15 @@ final class MoveJson {
         return plan != null;
     }
 
-    void write(TopologyLocation storeName, String status, Json json) {
-        json.text("name", storeName.toString()).text("end", status);
+    void write(TopologyLocation location, String status, Json json) {
+        json.text("name", location.toString()).text("end", status);
         json.objectOrNull("plan", plan, section -> section.write(json));
         json.objectOrNull("preflight", preflight, section -> writePreflight(section, json));
         json.objectOrNull("outcome", outcome, section -> writeOutcome(section, json));
     }
 
     private static void writePreflight(Preflight preflight, Json json) {
-        json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).flag("sawAll", preflight.exact());
+        json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).bool("sawAll", preflight.exact());
         json.objects(
                 "bigKeys",
                 preflight.bigKeys(),
@@ -61,7 +61,7 @@ final class MoveJson {
         json.objects(
                 "findings",
                 findings,
-                finding -> json.text("level", MoveText.level(finding))
+                finding -> json.text("level", MoveText.levelName(finding))
                         .text("name", finding.name())
                         .text("text", finding.text()));
     }
@@ -70,7 +70,7 @@ final class MoveJson {
         json.number("version", outcome.revision().version())
                 .number("storedReplicas", outcome.revision().storedReplicas())
                 .text("problem", outcome.problem())
-                .flag("originalsKept", outcome.originalsKept())
+                .bool("originalsKept", outcome.originalsKept())
                 .number("keys", outcome.keys())
                 .number("bytes", outcome.bytes())
                 .number("compared", outcome.compared())

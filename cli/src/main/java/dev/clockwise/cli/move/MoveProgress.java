@@ -28,7 +28,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     private static final int BAR_WIDTH = 10;
     private static final int BIG_KEY_NOTE_LIMIT = 10;
 
-    /** No time estimate is shown during this period, because the first batches are unusually slow. */
+    /** Initial period during which no time estimate is shown, because the first batches are unusually slow. */
     private static final long WARMUP_NANOS = 1_000_000_000L;
 
     private final Terminal terminal;

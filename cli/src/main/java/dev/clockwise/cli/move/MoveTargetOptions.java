@@ -113,14 +113,16 @@ final class MoveTargetOptions {
         }
         List<String> served =
                 ProvisioningClient.servedFiles().stream().map(Path::toString).toList();
-        // Prefer an instance with embedded nodes, so that demo commands never modify a real topology.
-        return served.size() == 1 ? new TopologyLocation(served.get(0)) : TopologyLocation.UNSET.orLocal(terminal);
+        // Prefer a router with embedded nodes, so that demo commands never modify a real topology.
+        return served.size() == 1
+                ? new TopologyLocation(served.get(0))
+                : TopologyLocation.UNSET.orLocalDefault(terminal);
     }
 
     /** Returns the target topology. Its nodes may still have the placeholder address {@code embedded}. */
     NamedTopology resolveTarget(
-            TopologyLocation storeName, NamedTopology before, TopologySource source, Terminal terminal) {
-        NamedTopology target = requestedTopology(storeName, before, source, terminal);
+            TopologyLocation location, NamedTopology before, TopologySource source, Terminal terminal) {
+        NamedTopology target = requestedTopology(location, before, source, terminal);
         Topology topology = target.topology();
         if (replicas != null) {
             int copies = NumericOptions.parseInt("--replicas", replicas, 1, Topology.MAX_REPLICAS, "2");
@@ -137,7 +139,7 @@ final class MoveTargetOptions {
     }
 
     private NamedTopology requestedTopology(
-            TopologyLocation storeName, NamedTopology before, TopologySource source, Terminal terminal) {
+            TopologyLocation location, NamedTopology before, TopologySource source, Terminal terminal) {
         if (reverse) {
             return beforeLastMove(before.revision(), source);
         }
@@ -146,13 +148,13 @@ final class MoveTargetOptions {
             TopologyPublisher.requireNoMoveIn(draft);
             return draft;
         }
-        NamedTopology changed =
-                changes.applyTo(before, placement == null ? null : TopologyOptions.plannedRule(placement), terminal);
+        NamedTopology changed = changes.applyTo(
+                before, placement == null ? null : TopologyOptions.parseTargetRule(placement), terminal);
         Topology after = changed.topology();
         for (Node node : changed.topology().nodes()) {
             boolean isNew = before.topology().node(node.id()).isEmpty();
             if (isNew && node.address() == null && !node.id().contains(":")) {
-                if (!ProvisioningClient.isAvailableFor(storeName)) {
+                if (!ProvisioningClient.isAvailableFor(location)) {
                     throw error("node " + node.quotedId() + " has no address: add --address " + node.id()
                             + "=redis://HOST:PORT");
                 }

@@ -62,7 +62,7 @@ final class MoveText {
     }
 
     void printPreflight(Preflight preflight, Throttle throttle, boolean replicated) {
-        if (!preflight.has(PreflightFinding.Level.REFUSED)) {
+        if (!preflight.hasFinding(PreflightFinding.Level.REFUSED)) {
             Duration minDuration = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
             Duration maxDuration =
                     minDuration.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(MAX_SLOWDOWN - 1));
@@ -81,7 +81,7 @@ final class MoveText {
                     "Preflight checks passed: versions, memory, eviction, disks, permissions, databases and clients.");
         }
         for (PreflightFinding finding : preflight.findings()) {
-            terminal.println(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
+            terminal.println(Styled.boldWarning(levelName(finding) + " (" + finding.name() + "): "), finding.text());
         }
         terminal.println();
     }
@@ -96,7 +96,7 @@ final class MoveText {
         return "not moved" + remedy + "; nothing was changed";
     }
 
-    static String level(PreflightFinding finding) {
+    static String levelName(PreflightFinding finding) {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 
@@ -145,8 +145,8 @@ final class MoveText {
         }
     }
 
-    /** Prints the outcome. {@code storeName} is null if the command line did not specify the store. */
-    void printOutcome(MoveOutcome outcome, @Nullable TopologyLocation storeName, Revision before) {
+    /** Prints the outcome. {@code location} is null if the command line did not specify the topology store. */
+    void printOutcome(MoveOutcome outcome, @Nullable TopologyLocation location, Revision before) {
         if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
             return;
         }
@@ -182,8 +182,8 @@ final class MoveText {
                     + outcome.revision().version() + ".");
             if (outcome.problem() == null) {
                 terminal.println("To undo: "
-                        + command(
-                                storeName,
+                        + moveCommandLine(
+                                location,
                                 replicated && copies == 1
                                         ? "--reverse --replicas " + before.storedReplicas()
                                         : "--reverse"));
@@ -194,7 +194,7 @@ final class MoveText {
     }
 
     /** Prints any problem to standard error, so that it also appears with {@code --json}. */
-    void printProblem(MoveOutcome outcome, TopologyLocation storeName) {
+    void printProblem(MoveOutcome outcome, TopologyLocation location) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
             terminal.warn(
@@ -205,13 +205,13 @@ final class MoveText {
                 case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn("warning: " + outcome.problem() + "; to delete the leftover keys, run "
-                            + command(storeName, remedy));
+                            + moveCommandLine(location, remedy));
             }
         }
     }
 
-    static String command(@Nullable TopologyLocation storeName, String option) {
-        return "clockwise move " + (storeName == null ? "" : "-t " + Formatting.shellQuote(storeName.toString()) + " ")
+    static String moveCommandLine(@Nullable TopologyLocation location, String option) {
+        return "clockwise move " + (location == null ? "" : "-t " + Formatting.shellQuote(location.toString()) + " ")
                 + option;
     }
 

@@ -7,8 +7,8 @@ import dev.clockwise.topology.document.Revision;
 public record NamedTopology(String name, Revision revision) {
 
     /** Reads a topology from a file or store. */
-    public static NamedTopology read(TopologyLocation name) {
-        return new NamedTopology(name.displayName(), name.read());
+    public static NamedTopology read(TopologyLocation location) {
+        return new NamedTopology(location.displayName(), location.read());
     }
 
     /** Names a revision after its version, such as {@code version 4}. */

@@ -132,7 +132,7 @@ public final class ReplicationStatus {
             double unavailableShare =
                     unavailable(revision).map(Unavailable::share).orElse(0.0);
             json.number("replicas", replication.replicas())
-                    .flag("fits", revision.replicationFits())
+                    .bool("fits", revision.replicationFits())
                     .number("unavailableShare", unavailableShare)
                     .array("members", replication.members(), member -> write(member, json));
         });

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * {@code -t} and {@code --admin}. Each process registers itself in a temporary directory, which is removed even if the
  * process is killed.
  *
- * @param admin the admin URL; empty if the admin endpoint is disabled
+ * @param adminUrl the admin URL; empty if the admin endpoint is disabled
  * @param topology the topology's file name or URL, including credentials; empty for inline nodes
  */
-public record RouterRegistration(String admin, String topology) {
+public record RouterRegistration(String adminUrl, String topology) {
 
     private static final String DIRECTORY_PREFIX = "clockwise-router-";
     private static final String REGISTRATION_FILE = "serves";
@@ -39,8 +39,8 @@ public record RouterRegistration(String admin, String topology) {
      * Registers this process until the returned watchdog is closed. Returns null if the temporary directory is not
      * writable.
      */
-    public static @Nullable Watchdog register(@Nullable AdminServer admin, List<String> topologies) {
-        String url = admin == null ? "" : admin.pageUrl().replaceFirst("/$", "");
+    public static @Nullable Watchdog register(@Nullable AdminServer adminServer, List<String> topologies) {
+        String url = adminServer == null ? "" : adminServer.pageUrl().replaceFirst("/$", "");
         try {
             Watchdog watchdog = Watchdog.forDirectory(DIRECTORY_PREFIX);
             Files.writeString(
@@ -65,7 +65,7 @@ public record RouterRegistration(String admin, String topology) {
         return RELATIVE_FILE_OPTION.matcher(topology).replaceAll(directory);
     }
 
-    private static List<RouterRegistration> running() {
+    private static List<RouterRegistration> findAll() {
         return RuntimeDirectories.read(DIRECTORY_PREFIX, REGISTRATION_FILE).values().stream()
                 .map(text -> List.of(text.split(SEPARATOR, -1)))
                 .flatMap(fields ->
@@ -78,7 +78,7 @@ public record RouterRegistration(String admin, String topology) {
      * several.
      */
     public static Optional<TopologyLocation> findTopology(Terminal terminal) {
-        List<TopologyLocation> served = running().stream()
+        List<TopologyLocation> served = findAll().stream()
                 .map(RouterRegistration::topology)
                 .filter(name -> !name.isEmpty())
                 .distinct()
@@ -96,13 +96,13 @@ public record RouterRegistration(String admin, String topology) {
 
     /** Returns the admin URLs of the local routers, grouped by topology. */
     public static List<List<String>> findAdminUrls() {
-        return running().stream()
-                .filter(router -> !router.admin.isEmpty())
-                .sorted(Comparator.comparing(RouterRegistration::admin))
+        return findAll().stream()
+                .filter(router -> !router.adminUrl.isEmpty())
+                .sorted(Comparator.comparing(RouterRegistration::adminUrl))
                 .collect(Collectors.groupingBy(
-                        router -> router.topology.isEmpty() ? router.admin : router.topology,
+                        router -> router.topology.isEmpty() ? router.adminUrl : router.topology,
                         LinkedHashMap::new,
-                        Collectors.mapping(RouterRegistration::admin, Collectors.toList())))
+                        Collectors.mapping(RouterRegistration::adminUrl, Collectors.toList())))
                 .values()
                 .stream()
                 .distinct()

@@ -50,7 +50,7 @@ public final class TopologyLocation {
     }
 
     /** Returns this location or, if it is unset, the topology served by a local {@code clockwise up}. */
-    public TopologyLocation orLocal(Terminal terminal) {
+    public TopologyLocation orLocalDefault(Terminal terminal) {
         return this != UNSET
                 ? this
                 : RouterRegistration.findTopology(terminal)
@@ -111,8 +111,8 @@ public final class TopologyLocation {
     }
 
     /**
-     * Removes node addresses, which only add credentials to a cluster node's id, and puts unassigned slots on a
-     * placeholder node.
+     * Prepares a Redis Cluster topology for display. Removes the node addresses, which are just the node ids plus
+     * credentials, and assigns uncovered slots to a placeholder node.
      */
     private static Revision prepareClusterForDisplay(Revision revision) {
         Topology topology = revision.topology();

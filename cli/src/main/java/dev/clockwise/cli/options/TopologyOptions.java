@@ -35,7 +35,7 @@ public final class TopologyOptions {
 
     private static final String PLACEMENT = "--placement";
 
-    /** Shorthand for the ring used in the web page's tutorial. Keeps the commands shown there short. */
+    /** The placement name for the ring in the web UI's tutorial, which keeps the tutorial's example commands short. */
     private static final String LESSON = "lesson";
 
     @Option(
@@ -85,12 +85,12 @@ public final class TopologyOptions {
     }
 
     /** Returns the new rule if {@code --placement} is combined with {@code -t}, or null otherwise. */
-    public @Nullable PlacementRule placementAfter() {
-        return location == null || placement == null ? null : plannedRule(placement);
+    public @Nullable PlacementRule targetRule() {
+        return location == null || placement == null ? null : parseTargetRule(placement);
     }
 
     /** Parses {@code --placement} as the new rule for an existing topology. */
-    public static PlacementRule plannedRule(String placement) {
+    public static PlacementRule parseTargetRule(String placement) {
         PlacementRule rule = parseRule(placement, null);
         rejectIfExplicitPointsRequired(rule, "they cannot be generated");
         return rule;
@@ -113,8 +113,8 @@ public final class TopologyOptions {
     }
 
     /** Reads the topology and builds its placement. */
-    public Placement place(Terminal terminal) {
-        return place(terminal, read(terminal).topology());
+    public Placement buildPlacement(Terminal terminal) {
+        return buildPlacement(terminal, read(terminal).topology());
     }
 
     /** Reads the topology, showing progress on a terminal if it is slow. */
@@ -161,11 +161,12 @@ public final class TopologyOptions {
             throw new CliException("no topology: specify -t FILE or --nodes ID[=W],…");
         }
         return new NamedTopology(
-                "nodes given inline", Revision.of(inline(NodeLists.parseInlineNodes("--nodes", nodes, terminal))));
+                "nodes given inline",
+                Revision.of(buildInlineTopology(NodeLists.parseInlineNodes("--nodes", nodes, terminal))));
     }
 
     /** Builds a topology from inline nodes, using {@code --placement} or {@code --points}. */
-    private Topology inline(List<Node> inlineNodes) {
+    private Topology buildInlineTopology(List<Node> inlineNodes) {
         if (placement == null) {
             return Topology.of(points == null ? RingRule.NATIVE : RingRule.ofPoints(parsePoints(points)), inlineNodes);
         }
@@ -269,12 +270,12 @@ public final class TopologyOptions {
     }
 
     /** Builds the placement, showing progress on a terminal if it is slow. */
-    public static Placement place(Terminal terminal, Topology topology) {
+    public static Placement buildPlacement(Terminal terminal, Topology topology) {
         return BusyIndicator.run(terminal, "building the placement", () -> Placement.of(topology));
     }
 
     /** Fails if no node has a positive weight. */
-    public static void requireActive(Topology topology) {
+    public static void requireActiveNode(Topology topology) {
         if (topology.nodes().stream().noneMatch(Node::isActive)) {
             throw new CliException(
                     "no node has a positive weight, so keys have no owner: give at least one node a weight above 0");
@@ -287,7 +288,7 @@ public final class TopologyOptions {
      */
     public static RuntimeException withImportAdvice(DocumentException error) {
         String name = error.document();
-        Format format = foreignFormat(Path.of(name));
+        Format format = detectImportFormat(Path.of(name));
         return format == null
                 ? error
                 : new CliException(
@@ -298,7 +299,7 @@ public final class TopologyOptions {
     }
 
     /** Returns the importable format that the file appears to have, or null. */
-    private static @Nullable Format foreignFormat(Path file) {
+    private static @Nullable Format detectImportFormat(Path file) {
         try {
             return Format.guess(DocumentFile.read(file), file.toString()).orElse(null);
         } catch (DocumentException e) {
@@ -313,7 +314,7 @@ public final class TopologyOptions {
             return node;
         }
         List<Node> matches = topology.nodes().stream()
-                .filter(candidate -> candidate.address() != null && isAddress(candidate.address(), name))
+                .filter(candidate -> candidate.address() != null && matchesAddress(candidate.address(), name))
                 .toList();
         return matches.size() == 1 ? Optional.of(matches.get(0)) : Optional.empty();
     }
@@ -328,7 +329,7 @@ public final class TopologyOptions {
         return new CliException(option + ": node \"" + id + "\" is not in the topology");
     }
 
-    private static boolean isAddress(String address, String name) {
+    private static boolean matchesAddress(String address, String name) {
         return address.equals(name) || address.endsWith("://" + name);
     }
 

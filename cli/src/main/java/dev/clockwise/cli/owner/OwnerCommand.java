@@ -69,7 +69,7 @@ public final class OwnerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Placement placement = topology.place(terminal);
+        Placement placement = topology.buildPlacement(terminal);
         int nodesPerKey = copies.orReplicasOf(placement.topology());
         warnIfTooFewNodes(placement.topology(), nodesPerKey);
         try (OwnerPrinter printer = new OwnerPrinter(placement, nodesPerKey)) {

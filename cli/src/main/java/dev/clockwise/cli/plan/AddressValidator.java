@@ -27,7 +27,8 @@ public final class AddressValidator {
     }
 
     /**
-     * Requires every node to have an address if all had one before, and a valid Redis address if all had one before.
+     * Rejects a change that introduces missing or invalid addresses. A missing address is rejected only if every node
+     * had an address before, and an invalid one only if all previous addresses were valid Redis addresses.
      */
     public static void requireStillValid(Topology before, Topology after) {
         if (before.nodes().isEmpty() || before.nodes().stream().anyMatch(node -> node.address() == null)) {

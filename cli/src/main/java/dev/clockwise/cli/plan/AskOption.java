@@ -69,7 +69,7 @@ public final class AskOption {
             NodeAddress address = NodeAddress.of(node);
             // A Sentinel on loopback could still point to a remote host.
             return scope.equals("all")
-                    || (address.group() == null
+                    || (address.sentinelAddress() == null
                             && LOOPBACK.matcher(address.host()).matches());
         } catch (IllegalArgumentException notRedisAddress) {
             return false;

@@ -92,7 +92,7 @@ public final class ChangePlan {
 
     /** Returns a few lines that summarize the changes and the share of keys moved. */
     public List<String> summary() {
-        List<String> lines = new ArrayList<>(report.changes().sentences());
+        List<String> lines = new ArrayList<>(report.changes().descriptions());
         lines.add(
                 report.flows().isEmpty()
                         ? "no key changed owner"

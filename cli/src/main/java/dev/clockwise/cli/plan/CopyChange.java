@@ -64,24 +64,25 @@ record CopyChange(int before, CopyMovement movement, Method method) {
     }
 
     private static CopyMovement estimateFromSample(Placement before, Placement after, ReplicationFactors factors) {
-        Map<String, Tally> byId = new TreeMap<>(Node.ID_ORDER);
-        Function<Node, Tally> tally = node -> byId.computeIfAbsent(node.id(), id -> new Tally(node));
-        for (int i = 0; i < Tally.SAMPLE_KEYS; i++) {
+        Map<String, CopyCounts> byId = new TreeMap<>(Node.ID_ORDER);
+        Function<Node, CopyCounts> countsOf = node -> byId.computeIfAbsent(node.id(), id -> new CopyCounts(node));
+        for (int i = 0; i < CopyCounts.SAMPLE_KEYS; i++) {
             String key = "user:" + i;
             Set<String> previousOwners = before.owners(key, factors.before()).stream()
                     .map(Node::id)
                     .collect(Collectors.toCollection(HashSet::new));
             for (Node node : after.owners(key, factors.after())) {
                 if (previousOwners.remove(node.id())) {
-                    tally.apply(node).kept++;
+                    countsOf.apply(node).kept++;
                 } else {
-                    tally.apply(node).created++;
+                    countsOf.apply(node).created++;
                 }
             }
-            previousOwners.forEach(id -> tally.apply(before.topology().node(id).orElseThrow()).dropped++);
+            previousOwners.forEach(
+                    id -> countsOf.apply(before.topology().node(id).orElseThrow()).dropped++);
         }
         return new CopyMovement(
-                factors.after(), byId.values().stream().map(Tally::shares).toList(), List.of());
+                factors.after(), byId.values().stream().map(CopyCounts::shares).toList(), List.of());
     }
 
     /** Returns whether any copy is created or dropped. */
@@ -89,7 +90,7 @@ record CopyChange(int before, CopyMovement movement, Method method) {
         return !movement.created().isZero() || !movement.dropped().isZero();
     }
 
-    private static final class Tally {
+    private static final class CopyCounts {
         static final int SAMPLE_KEYS = 20_000;
 
         final Node node;
@@ -97,7 +98,7 @@ record CopyChange(int before, CopyMovement movement, Method method) {
         long kept;
         long dropped;
 
-        Tally(Node node) {
+        CopyCounts(Node node) {
             this.node = node;
         }
 

@@ -15,15 +15,15 @@ final class ModuloBaseline {
 
     /** The modulo placement of one topology. */
     private static final class ModuloTable {
-        private final Partition cells;
+        private final Partition partition;
         /** The owner index of each cell. A node id has the same index before and after the change. */
         private final int[] owners;
 
         ModuloTable(ModuloRule rule, Topology topology, Map<String, Integer> indexById) {
-            cells = (Partition) rule.place(topology).ownership();
-            owners = new int[cells.cells()];
+            partition = (Partition) rule.place(topology).ownership();
+            owners = new int[partition.cells()];
             for (int cell = 0; cell < owners.length; cell++) {
-                owners[cell] = indexById.computeIfAbsent(cells.owner(cell).id(), id -> indexById.size());
+                owners[cell] = indexById.computeIfAbsent(partition.owner(cell).id(), id -> indexById.size());
             }
         }
     }
@@ -53,10 +53,10 @@ final class ModuloBaseline {
     void add(byte[] bytes, int offset, int length) {
         if (fitsInLong) {
             long position = keyHash.positionAsLong(bytes, offset, length);
-            add(before.cells.cellAt(position), after.cells.cellAt(position));
+            add(before.partition.cellAt(position), after.partition.cellAt(position));
         } else {
             Position position = keyHash.position(bytes, offset, length);
-            add(before.cells.cellAt(position), after.cells.cellAt(position));
+            add(before.partition.cellAt(position), after.partition.cellAt(position));
         }
     }
 

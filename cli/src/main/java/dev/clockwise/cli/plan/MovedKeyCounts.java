@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * How many of the user's keys a topology change moves, by source and target node.
  *
  * @param movement the movement counted on these keys
- * @param modulo how many would move with modulo hashing over the same nodes; null if modulo cannot represent the
+ * @param movedByModulo how many would move with modulo hashing over the same nodes; null if modulo cannot represent the
  *     weights
  * @param keys the total number of keys
  * @param examples the first few moved keys, formatted as {@code key (from → to)}
  */
-record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<String> examples) {
+record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys, List<String> examples) {
 
     private static final int MAX_EXAMPLES = 5;
 
@@ -56,8 +56,8 @@ record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<
     private static final class Counter implements KeyReader.Counter<Counter> {
         private final Placement before;
         private final Placement after;
-        private final KeyMovement keys;
-        private final @Nullable ModuloBaseline modulo;
+        private final KeyMovement keyMovement;
+        private final @Nullable ModuloBaseline moduloBaseline;
         private final List<Example> examples = new ArrayList<>();
         private final @Nullable AtomicOutputFile movedKeysFile;
         private final TsvEscaping escaping;
@@ -70,8 +70,8 @@ record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<
             this.before = before;
             this.after = after;
             this.movedKeysFile = movedKeysFile;
-            this.keys = Movement.counting(before, after);
-            this.modulo = ModuloBaseline.of(before, after);
+            this.keyMovement = Movement.counting(before, after);
+            this.moduloBaseline = ModuloBaseline.of(before, after);
         }
 
         @Override
@@ -81,17 +81,17 @@ record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<
 
         MovedKeyCounts counts() {
             return new MovedKeyCounts(
-                    keys.movement(),
-                    modulo == null ? null : modulo.moved(),
-                    keys.keys(),
+                    keyMovement.movement(),
+                    moduloBaseline == null ? null : moduloBaseline.moved(),
+                    keyMovement.keys(),
                     examples.stream().map(Example::text).toList());
         }
 
         @Override
         public void merge(Counter other) {
-            keys.addAll(other.keys);
-            if (modulo != null && other.modulo != null) {
-                modulo.merge(other.modulo);
+            keyMovement.addAll(other.keyMovement);
+            if (moduloBaseline != null && other.moduloBaseline != null) {
+                moduloBaseline.merge(other.moduloBaseline);
             }
             examples.addAll(other.examples);
             examples.sort(Comparator.comparingLong(
@@ -110,11 +110,11 @@ record MovedKeyCounts(Movement movement, @Nullable Long modulo, long keys, List<
             for (int i = 0; i < batch.count(); i++) {
                 to[i] = after.owner(bytes, batch.offset(i), batch.length(i));
             }
-            for (int i = 0; modulo != null && i < batch.count(); i++) {
-                modulo.add(bytes, batch.offset(i), batch.length(i));
+            for (int i = 0; moduloBaseline != null && i < batch.count(); i++) {
+                moduloBaseline.add(bytes, batch.offset(i), batch.length(i));
             }
             for (int i = 0; i < batch.count(); i++) {
-                if (keys.add(from[i], to[i]) && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
+                if (keyMovement.add(from[i], to[i]) && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
                     recordMovedKey(batch, i);
                 }
             }

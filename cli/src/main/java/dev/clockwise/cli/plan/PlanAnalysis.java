@@ -40,7 +40,7 @@ final class PlanAnalysis {
                 new Amount(movement.moved(), counts == null ? null : counts.moved()),
                 movement.ideal(),
                 movement.modulo()
-                        .map(share -> new Amount(share, counts == null ? null : counts.modulo()))
+                        .map(share -> new Amount(share, counts == null ? null : counts.movedByModulo()))
                         .orElse(null),
                 new Amount(movement.needless(), counts == null ? null : counts.needless()),
                 flows(),

@@ -72,7 +72,7 @@ public final class PlanCommand extends ReportCommand {
     private @Nullable LoadForecast forecast;
 
     /** The slot transfers; null unless the topology is a Redis Cluster. */
-    private @Nullable List<SlotTransfer> slots;
+    private @Nullable List<SlotTransfer> slotTransfers;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -108,23 +108,23 @@ public final class PlanCommand extends ReportCommand {
             names = "--html",
             paramLabel = "FILE",
             description = "Write an HTML page that visualizes the movement and can export it as an image.")
-    private @Nullable Path html;
+    private @Nullable Path htmlFile;
 
     @Option(
             names = "--save",
             paramLabel = "FILE",
             description =
                     "Write the new topology, including any assigned points or slots (as JSON if FILE ends in .json).")
-    private @Nullable Path save;
+    private @Nullable Path saveFile;
 
     @Mixin
-    private ApplyOptions apply = new ApplyOptions();
+    private ApplyOptions applyOptions = new ApplyOptions();
 
     @Mixin
     private AskOption askOption = new AskOption();
 
     @Mixin
-    private LoadOptions routers = new LoadOptions();
+    private LoadOptions loadOptions = new LoadOptions();
 
     @Mixin
     private RawOption raw = new RawOption();
@@ -149,13 +149,13 @@ public final class PlanCommand extends ReportCommand {
         NamedTopology before = readBefore();
         NamedTopology after = resolveAfter(before);
         if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
-            slots = SlotTransfer.between(before.topology(), after.topology());
+            slotTransfers = SlotTransfer.between(before.topology(), after.topology());
         }
-        apply.validate(currentLocation(), before.revision(), after);
+        applyOptions.validate(currentLocation(), before.revision(), after);
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
-            AskOption.report(report.staleValues(), apply.shouldApply(report), terminal);
+            AskOption.report(report.staleValues(), applyOptions.shouldApply(report), terminal);
             suggestMove(before.revision(), after.topology(), report);
             return finish(report);
         } catch (CliException e) {
@@ -165,7 +165,7 @@ public final class PlanCommand extends ReportCommand {
     }
 
     private void suggestMove(Revision before, Topology after, PlanReport report) {
-        if (apply.isGiven()) {
+        if (applyOptions.isGiven()) {
             return;
         }
         if (before.state() != Revision.State.PLAIN) {
@@ -185,29 +185,34 @@ public final class PlanCommand extends ReportCommand {
         }
     }
 
-    /** Writes all files before anything is printed, so a closed pipe cannot stop a change halfway. */
+    /**
+     * Computes the plan, writes the output files and applies the change if requested. This runs before the report is
+     * printed, so a closed pipe cannot stop a change halfway.
+     */
     private PlanReport planAndWrite(NamedTopology before, NamedTopology after) {
         int requestedCopies = copies.orReplicasOf(after.topology());
-        CopyChange.ReplicationFactors stored = CopyChange.ReplicationFactors.of(before.revision(), after.revision());
-        CopyChange.ReplicationFactors reportedCopies = requestedCopies == stored.after()
-                ? stored
+        CopyChange.ReplicationFactors factors = CopyChange.ReplicationFactors.of(before.revision(), after.revision());
+        CopyChange.ReplicationFactors reportedCopies = requestedCopies == factors.after()
+                ? factors
                 : new CopyChange.ReplicationFactors(requestedCopies, requestedCopies, false);
-        Placement from = TopologyOptions.place(terminal, before.topology());
-        Placement to = TopologyOptions.place(terminal, after.topology());
+        Placement from = TopologyOptions.buildPlacement(terminal, before.topology());
+        Placement to = TopologyOptions.buildPlacement(terminal, after.topology());
         try (OutputFiles files = openOutputFiles()) {
             MovedKeyCounts counts = keyFile == null
                     ? null
                     : MovedKeyCounts.of(KeySource.of(keyFile, raw), files.writerFor("--cold"), terminal, from, to);
-            Movement movement = BusyIndicator.run(terminal, "computing the movement", () -> movement(from, to, counts));
-            if (routers.isGiven()) {
-                forecast = LoadForecast.of(routers.measure(before.topology(), terminal), movement);
+            Movement movement =
+                    BusyIndicator.run(terminal, "computing the movement", () -> computeMovement(from, to, counts));
+            if (loadOptions.isGiven()) {
+                forecast = LoadForecast.of(loadOptions.measure(before.topology(), terminal), movement);
             }
-            PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
+            PlanReport.Changes changes =
+                    new TopologyChanges(before, after).report(saveFile != null || applyOptions.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            // Skip the stale value check for replicas, which legitimately store keys they may come to own, and for
-            // Redis Cluster, where move performs it.
+            // Skip the stale value check with replication, because replicas legitimately store keys that they may later
+            // own. Also skip it for Redis Cluster, because the move command runs its own check.
             StaleValues staleValues =
-                    stored.stored() || isCluster() || documents.stream().anyMatch(TopologyLocation::isCluster)
+                    factors.stored() || isCluster() || documents.stream().anyMatch(TopologyLocation::isCluster)
                             ? StaleValues.NONE
                             : BusyIndicator.run(
                                     terminal,
@@ -217,8 +222,8 @@ public final class PlanCommand extends ReportCommand {
             PlanReport report = BusyIndicator.run(
                     terminal, "computing shares", () -> analysis.report(before, after, reportedCopies, staleValues));
             writeOutputs(files, report, movement, after.revision());
-            if (apply.shouldApply(report)) {
-                apply.apply(
+            if (applyOptions.shouldApply(report)) {
+                applyOptions.apply(
                         Objects.requireNonNull(currentLocation()),
                         before.revision(),
                         after.revision(),
@@ -227,8 +232,9 @@ public final class PlanCommand extends ReportCommand {
             }
             files.commit();
             recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.moved(), "cold key"));
-            recordWritten(html, "the page");
-            recordWritten(save, "the topology of version " + after.revision().version());
+            recordWritten(htmlFile, "the page");
+            recordWritten(
+                    saveFile, "the topology of version " + after.revision().version());
             return report;
         }
     }
@@ -242,12 +248,12 @@ public final class PlanCommand extends ReportCommand {
     private void print(PlanReport report) {
         try {
             if (json) {
-                Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slots, out));
+                Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slotTransfers, out));
                 terminal.out().flush();
                 writeMessages.forEach(terminal::printErr);
             } else {
-                if (slots != null) {
-                    SlotRanges.print(slots, terminal);
+                if (slotTransfers != null) {
+                    SlotRanges.print(slotTransfers, terminal);
                 }
                 new PlanText(report, terminal).print();
                 if (forecast != null) {
@@ -269,10 +275,10 @@ public final class PlanCommand extends ReportCommand {
             return ExitCodes.OK;
         }
         terminal.warn(report.warning());
-        if (apply.shouldApply(report)) {
+        if (applyOptions.shouldApply(report)) {
             return ExitCodes.OK;
         }
-        if (apply.isGiven()) {
+        if (applyOptions.isGiven()) {
             terminal.warn("not applied because of this warning: add --force to accept it; " + currentLocation()
                     + " is unchanged");
         }
@@ -290,10 +296,10 @@ public final class PlanCommand extends ReportCommand {
     }
 
     private OutputFiles openOutputFiles() {
-        TopologyLocation name = currentLocation();
-        Path topologyFile = name == null ? null : name.file();
-        if (save != null && topologyFile != null && OutputFiles.isSameFile(topologyFile, save)) {
-            throw new CliException("--save would overwrite the input file " + save
+        TopologyLocation location = currentLocation();
+        Path topologyFile = location == null ? null : location.file();
+        if (saveFile != null && topologyFile != null && OutputFiles.isSameFile(topologyFile, saveFile)) {
+            throw new CliException("--save would overwrite the input file " + saveFile
                     + ": use --apply to modify it; nothing was written");
         }
         List<Path> inputs = new ArrayList<>();
@@ -301,8 +307,8 @@ public final class PlanCommand extends ReportCommand {
         Stream.of(topologyFile, keyFile).filter(Objects::nonNull).forEach(inputs::add);
         Map<String, @Nullable Path> filesByOption = new LinkedHashMap<>();
         filesByOption.put("--cold", movedKeysFile);
-        filesByOption.put("--html", html);
-        filesByOption.put("--save", save);
+        filesByOption.put("--html", htmlFile);
+        filesByOption.put("--save", saveFile);
         return new OutputFiles(inputs, filesByOption, List.of("--cold", "--save"));
     }
 
@@ -312,14 +318,14 @@ public final class PlanCommand extends ReportCommand {
             page.write(new PlanPage(report).html(movement));
         }
         AtomicOutputFile document = files.writerFor("--save");
-        if (document != null && save != null) {
-            document.write(TopologyDocument.write(after, OutputFiles.formatOf(save)));
+        if (document != null && saveFile != null) {
+            document.write(TopologyDocument.write(after, OutputFiles.formatOf(saveFile)));
         }
     }
 
     private NamedTopology readBefore() {
         if (documents.isEmpty()) {
-            if (changeOptions.isEmpty() && topology.placementAfter() == null) {
+            if (changeOptions.isEmpty() && topology.targetRule() == null) {
                 throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
                         + " --remove, --weight, --zone or --address, or -t with --placement");
             }
@@ -347,12 +353,12 @@ public final class PlanCommand extends ReportCommand {
             return new NamedTopology(before.name(), before.revision().then(change.applyTo(before.topology())));
         }
         return documents.isEmpty()
-                ? changeOptions.applyTo(before, topology.placementAfter(), terminal)
+                ? changeOptions.applyTo(before, topology.targetRule(), terminal)
                 : read(documents.get(1));
     }
 
     /** Computes the movement analytically if possible, and otherwise from the user's keys. */
-    private static Movement movement(Placement before, Placement after, @Nullable MovedKeyCounts counts) {
+    private static Movement computeMovement(Placement before, Placement after, @Nullable MovedKeyCounts counts) {
         if (counts != null && Movement.bestMethod(before, after) == Method.COUNTED) {
             return counts.movement();
         }

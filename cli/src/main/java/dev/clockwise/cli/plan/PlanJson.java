@@ -43,7 +43,7 @@ final class PlanJson {
         json.object(
                 "moved",
                 () -> writeAmount(report.moved())
-                        .count("ofKeys", report.keys() == 0 ? null : report.keys())
+                        .numberOrNull("ofKeys", report.keys() == 0 ? null : report.keys())
                         .text("method", report.method().toString()));
         json.share("ideal", report.ideal());
         json.objectOrNull("modulo", report.modulo(), this::writeAmount);
@@ -52,7 +52,7 @@ final class PlanJson {
             json.node("from", flow.from()).node("to", flow.to());
             writeAmount(flow.amount());
         });
-        json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
+        json.numberOrNull("arcs", report.arcs() == 0 ? null : report.movedArcs());
         json.objectOrNull("copies", report.copies(), this::writeCopies);
         json.object("oldValues", () -> report.staleValues().write(json));
     }
@@ -70,7 +70,7 @@ final class PlanJson {
     }
 
     private Json writeAmount(Amount amount) {
-        return json.share(amount.share()).count("keys", amount.keys());
+        return json.share(amount.share()).numberOrNull("keys", amount.keys());
     }
 
     private void writeCopies(CopyChange change) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Renders a {@link PlanReport} as a self-contained HTML page with a diagram and tables. */
 final class PlanPage {
 
-    /** Four arcs per degree. More would be visual noise. */
+    /** Maximum number of arcs to draw (four per degree). More would be visual noise. */
     private static final int MAX_ARCS = 1_440;
 
     private final PlanReport report;
@@ -29,13 +29,13 @@ final class PlanPage {
     String html(Movement movement) {
         String plan =
                 Json.render(json -> json.object("frame", () -> new MovementDiagram(movement, MAX_ARCS).write(json))
-                        .array("changes", report.changes().sentences(), json::text)
+                        .array("changes", report.changes().descriptions(), json::text)
                         .text("warning", report.warning())
                         .objects("tables", List.copyOf(tables().entrySet()), table -> {
                             json.text("title", table.getKey());
                             table.getValue().write(json);
                         }));
-        return PageFiles.plan(plan);
+        return PageFiles.planHtml(plan);
     }
 
     private Map<String, TextTable> tables() {
@@ -45,7 +45,7 @@ final class PlanPage {
         if (!report.flows().isEmpty()) {
             tables.put("From where to where", PlanTables.flows(report));
         }
-        tables.put("What changes", listTable("CHANGE", report.changes().sentences()));
+        tables.put("What changes", listTable("CHANGE", report.changes().descriptions()));
         CopyChange copies = report.copies();
         if (copies != null) {
             tables.put(

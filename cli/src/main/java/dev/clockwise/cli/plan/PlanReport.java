@@ -52,13 +52,13 @@ record PlanReport(
     /**
      * The differences between the two topologies, ignoring the epoch.
      *
-     * @param sentences a shortened, human-readable list of the changes, with notes
+     * @param descriptions a shortened, human-readable list of the changes, with notes
      * @param fromOptions whether the new topology came from options such as {@code --add}
      * @param ruleChanged whether the placement rule changes, in which case the ideal and modulo baselines do not apply
      */
     record Changes(
             List<Change> all,
-            List<String> sentences,
+            List<String> descriptions,
             boolean fromOptions,
             boolean ruleChanged,
             boolean addressesOnly) {}

@@ -56,7 +56,7 @@ final class PlanText {
         Side after = report.after();
         String afterName = report.changes().fromOptions() ? "after the change" : after.name();
         terminal.println(Styled.bold(before.name()), details(before), " → ", Styled.bold(afterName), details(after));
-        report.changes().sentences().forEach(sentence -> terminal.println("  " + sentence));
+        report.changes().descriptions().forEach(sentence -> terminal.println("  " + sentence));
     }
 
     private static String details(Side side) {

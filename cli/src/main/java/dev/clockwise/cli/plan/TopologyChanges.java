@@ -40,13 +40,14 @@ final class TopologyChanges {
     }
 
     /**
-     * Returns the changes. If the new topology will be {@code written}, includes a note about new nodes without an
+     * Returns the changes. If {@code willBeWritten} is set, the result includes a note about new nodes without an
      * address.
      */
-    PlanReport.Changes report(boolean written) {
+    PlanReport.Changes report(boolean willBeWritten) {
         boolean addressesOnly = !allChanges.isEmpty()
                 && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
-        return new PlanReport.Changes(allChanges, sentences(written), fromOptions, isRuleChange(), addressesOnly);
+        return new PlanReport.Changes(
+                allChanges, describeChanges(willBeWritten), fromOptions, isRuleChange(), addressesOnly);
     }
 
     private static List<Change> changes(Topology before, Topology after) {
@@ -124,7 +125,7 @@ final class TopologyChanges {
         return TopologyDocument.pointField(rule).orElse("points");
     }
 
-    private List<String> sentences(boolean written) {
+    private List<String> describeChanges(boolean willBeWritten) {
         List<String> lines = new ArrayList<>();
         List<Change> listed = allChanges.stream()
                 .filter(change -> !isByPlanner(change) && !isDroppedByRule(change))
@@ -145,7 +146,7 @@ final class TopologyChanges {
                         > 1) {
             lines.add("note: jump ignores weights; use slots or ring for weighted nodes");
         }
-        if (written && fromOptions) {
+        if (willBeWritten && fromOptions) {
             addMissingAddressNote(lines);
         }
         long reassignedNodes = allChanges.stream()

@@ -96,7 +96,7 @@ public final class TopologyPublisher {
     public void requireNextVersion(Revision current, Revision draft, String document) {
         if (draft.version() - 1 != current.version() && !isAlreadyApplied(current, draft.topology())) {
             throw new CliException(document + " must have version " + (current.version() + 1) + " to follow " + location
-                    + " (was " + draft.version() + ")" + changesSince(draft.version() - 1)
+                    + " (was " + draft.version() + ")" + describeChangesSince(draft.version() - 1)
                     + "; create a new draft, or use topology apply --over " + current.version()
                     + " if it does not undo a newer change; nothing was written");
         }
@@ -106,16 +106,16 @@ public final class TopologyPublisher {
     public void publish(Revision before, Revision next, String command, Consumer<String> messages) {
         // Compare the whole document, because a manual edit may not change the version.
         if (!source.current().equals(before)) {
-            throw conflict(before.version());
+            throw conflictError(before.version());
         }
         if (next.equals(before)) {
             messages.accept("nothing to apply: " + location + " stays at version " + before.version());
             return;
         }
-        RunningCleanup.find(next.topology(), source).ifPresent(remover -> {
+        RunningCleanup.find(next.topology(), source).ifPresent(cleanup -> {
             throw new CliException(
-                    "a move is still deleting keys (process " + remover.process() + ", connected to node "
-                            + remover.node().quotedId() + " from " + remover.address()
+                    "a move is still deleting keys (process " + cleanup.process() + ", connected to node "
+                            + cleanup.node().quotedId() + " from " + cleanup.address()
                             + ") and could delete new writes: stop it with Ctrl-C, or wait for it to finish; nothing was written");
         });
         Runnable write = () -> {
@@ -139,7 +139,7 @@ public final class TopologyPublisher {
             source.propose(expectedVersion, next, command).toCompletableFuture().join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof VersionConflictException
-                    ? conflict(expectedVersion)
+                    ? conflictError(expectedVersion)
                     : new CliException(
                             String.valueOf(
                                     Objects.requireNonNullElse(e.getCause(), e).getMessage()),
@@ -148,15 +148,15 @@ public final class TopologyPublisher {
     }
 
     /** Returns the error for a change that was based on an outdated version. */
-    public CliException conflict(long expectedVersion) {
-        String changes = changesSince(expectedVersion);
+    public CliException conflictError(long expectedVersion) {
+        String changes = describeChangesSince(expectedVersion);
         return new CliException(location + " was changed by someone else (read at version " + expectedVersion
                 + ", now at version " + source.current().version() + ")" + changes
                 + "; review the change, then plan again; nothing was written");
     }
 
     /** Describes the latest changes after a version, such as {@code ; version 5 by ana@ops-1: c joined}. */
-    private String changesSince(long version) {
+    private String describeChangesSince(long version) {
         long first = Math.max(version, source.current().version() - MAX_LISTED);
         StringBuilder text =
                 new StringBuilder(first > version ? "; see clockwise topology history for earlier changes" : "");
@@ -171,7 +171,7 @@ public final class TopologyPublisher {
                         : Formatting.list(
                                 new TopologyChanges(previous, named)
                                         .report(false)
-                                        .sentences(),
+                                        .descriptions(),
                                 MAX_LISTED);
                 text.append("; ")
                         .append(named.name())

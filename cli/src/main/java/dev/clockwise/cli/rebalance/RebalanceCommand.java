@@ -50,7 +50,7 @@ public final class RebalanceCommand extends ReportCommand {
     private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
-    private LoadOptions routers = new LoadOptions();
+    private LoadOptions loadOptions = new LoadOptions();
 
     @Option(
             names = "--move",
@@ -68,16 +68,16 @@ public final class RebalanceCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        store = store.orLocal(terminal);
+        store = store.orLocalDefault(terminal);
         if ((yes && !move) || (move && json)) {
             throw new CliException("--yes requires --move, and --move cannot be combined with --json: omit one, or run"
                     + " the command given in the JSON output");
         }
         Topology topology = BusyIndicator.run(terminal, "reading the topology", () -> NamedTopology.read(store))
                 .topology();
-        TopologyOptions.requireActive(topology);
-        MeasuredLoad load = routers.measure(topology, terminal);
-        Placement current = TopologyOptions.place(terminal, topology);
+        TopologyOptions.requireActiveNode(topology);
+        MeasuredLoad load = loadOptions.measure(topology, terminal);
+        Placement current = TopologyOptions.buildPlacement(terminal, topology);
         RebalanceProposal proposal =
                 BusyIndicator.run(terminal, "looking for weights", () -> RebalanceProposal.of(current, load));
         print(() -> printText(proposal), out -> write(proposal, out));

@@ -21,13 +21,13 @@ final class WeightSearch {
 
     private static final int MAX_ITERATIONS = 16;
 
-    /** Damps each correction, because a full correction overshoots. */
+    /** The exponent that damps each correction, because a full correction overshoots. */
     private static final double DAMPING = 0.7;
 
     /** The largest factor by which a weight may be raised or lowered. */
     private static final double MAX_WEIGHT_FACTOR = 4;
 
-    /** Three significant digits, because load measurements are no more precise than that. */
+    /** Rounds weights to three significant digits, because load measurements are no more precise than that. */
     private static final MathContext WEIGHT_PRECISION = new MathContext(3);
 
     private static final double TARGET_RATIO = 1.01;
@@ -41,8 +41,8 @@ final class WeightSearch {
         LoadForecast forecast = LoadForecast.of(load, best);
         double bestRatio = forecast.maxOverMeanAfter();
         for (int step = 0; step < MAX_ITERATIONS && bestRatio > TARGET_RATIO; step++) {
-            Topology reweighted =
-                    adjustWeights(before, forecast, load.total() / load.nodes().size());
+            Topology reweighted = adjustWeights(
+                    before, forecast, load.totalRate() / load.ratesByNode().size());
             Topology planned = Planner.of(before.rule())
                     .map(planner -> planner.plan(before, reweighted))
                     .orElse(reweighted);

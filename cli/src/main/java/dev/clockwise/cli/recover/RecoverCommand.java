@@ -61,7 +61,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
-    private NodeTlsOptions trust = new NodeTlsOptions();
+    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
@@ -76,16 +76,16 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        store = store.orLocal(terminal);
+        store = store.orLocalDefault(terminal);
         MoveOptions options =
-                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodes(trust::applyTo);
+                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodes(tlsOptions::applyTo);
         try (TopologySource source =
                 BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision current = source.current();
             ReplicationStatus.requireConsistent(current);
             RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
             printText(() -> text.printLoss(store, current, loss));
-            if (loss.isNothingToDo()) {
+            if (loss.isFullyInSync()) {
                 printJson("in-sync", loss, null);
                 return ExitCodes.OK;
             }

@@ -23,7 +23,7 @@ final class RecoverText {
     void printLoss(TopologyLocation store, Revision current, RecoveryLoss loss) {
         terminal.println(Styled.bold(store.toString()), " (version " + current.version() + ")");
         terminal.println();
-        if (loss.isNothingToDo()) {
+        if (loss.isFullyInSync()) {
             terminal.println(Styled.bold("Nothing to recover. "), ReplicationStatus.summary(current));
             return;
         }
@@ -44,8 +44,8 @@ final class RecoverText {
             printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");
             printShare(
                     loss.restarted(),
-                    "revert to the data on disk of their first node that has any, even if another node's"
-                            + " disk is newer");
+                    "revert to the data on disk of the first non-empty node in their preference list,"
+                            + " even if another node's disk is newer");
             if (loss.restarted() > 0) {
                 terminal.println(
                         "If one node's data on disk is older than the others', restart that node empty first.");

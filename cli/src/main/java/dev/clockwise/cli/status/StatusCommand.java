@@ -44,7 +44,7 @@ public final class StatusCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private AdminOption admins = new AdminOption();
+    private AdminOption adminOption = new AdminOption();
 
     @Option(names = "--watch", description = "Print a report every two seconds, until Ctrl-C.")
     private boolean watch;
@@ -73,7 +73,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         // Resolve the URLs once, so that --watch reports a stopped router instead of dropping it.
-        List<String> urls = admins.urls();
+        List<String> urls = adminOption.urls();
         while (true) {
             List<RouterStatus> routers = urls.stream().map(this::fetchStatus).toList();
             int exitCode =
@@ -96,7 +96,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private RouterStatus fetchStatus(String adminUrl) {
         try {
-            return admins.get(
+            return adminOption.get(
                     adminUrl,
                     "/status",
                     (response, body) -> new RouterStatus(adminUrl, items(response, "clusters"), body.strip(), null));
@@ -121,7 +121,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static void write(List<RouterStatus> routers, int exitCode, Json out) {
-        out.flag("healthy", exitCode == ExitCodes.OK)
+        out.bool("healthy", exitCode == ExitCodes.OK)
                 .objects(
                         "routers",
                         routers,

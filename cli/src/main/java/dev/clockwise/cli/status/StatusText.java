@@ -55,8 +55,8 @@ final class StatusText {
                             + (text(cluster, "backend").equals("cluster") ? " slots" : " keys"));
         }
         items(cluster, "refills")
-                .forEach(refill ->
-                        terminal.println("resync of " + text(refill, "node") + ": " + progress(refill) + " keys"));
+                .forEach(resync ->
+                        terminal.println("resync of " + text(resync, "node") + ": " + progress(resync) + " keys"));
         headlines.stream()
                 .filter(headline -> !text(headline, "level").equals("well"))
                 .forEach(this::printRemedy);

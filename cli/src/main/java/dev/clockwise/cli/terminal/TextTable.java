@@ -48,7 +48,7 @@ public final class TextTable {
                         "columns",
                         columns,
                         c -> json.text("heading", heading(c))
-                                .flag("right", isRightAligned(c))
+                                .bool("right", isRightAligned(c))
                                 .array("cells", rows, row -> json.text(row.get(c))))
                 .array("notes", notes, json::text);
     }

@@ -60,7 +60,7 @@ abstract class ChangeCommand extends StoreCommand {
     @Override
     int run(StoredVersions versions) {
         NamedTopology target = target(versions);
-        TopologyOptions.requireActive(target.topology());
+        TopologyOptions.requireActiveNode(target.topology());
         AddressValidator.requireSupportedBy(store, target.topology());
         ChangeReport report = versions.loadError() != null && expectedVersion == null
                 ? create(versions, target)
@@ -98,8 +98,8 @@ abstract class ChangeCommand extends StoreCommand {
     }
 
     /**
-     * Returns the newer replication section of the history and the target document. An older section could wrongly mark
-     * nodes as in sync.
+     * Returns the replication section (the sync state of each node) from either the history or the target document,
+     * whichever is newer. The older one could wrongly mark nodes as in sync.
      */
     private static Optional<Replication> newestReplicationState(Optional<Revision> recorded, Revision target) {
         return recorded.filter(last -> target.replication().isEmpty() || target.version() <= last.version())
@@ -134,7 +134,7 @@ abstract class ChangeCommand extends StoreCommand {
         if (expectedVersion == null && isDraft()) {
             publisher.requireNextVersion(current, target.revision(), target.name());
         } else if (hasChanges && expectedVersion != null && expectedVersion != current.version()) {
-            throw publisher.conflict(expectedVersion);
+            throw publisher.conflictError(expectedVersion);
         }
         TopologyPublisher.requireNoActiveMove(current, force);
         requireStoreNotBehind(current, target);

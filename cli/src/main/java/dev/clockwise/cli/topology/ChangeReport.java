@@ -23,8 +23,8 @@ record ChangeReport(@Nullable ChangePlan plan, @Nullable Long version, List<Stri
     @Override
     public void write(Json json) {
 
-        json.flag("applied", version != null)
-                .count("version", version)
+        json.bool("applied", version != null)
+                .numberOrNull("version", version)
                 .array("notes", notes, json::text)
                 .objectOrNull("plan", plan, changePlan -> changePlan.write(json));
     }

@@ -98,7 +98,7 @@ record HistoryReport(List<Step> steps) implements Report {
         json.objects("versions", steps, step -> {
             writeHeader(step.entry(), json);
             json.number("epoch", step.entry().revision().topology().epoch())
-                    .count(
+                    .numberOrNull(
                             "previous",
                             step.previous() == null ? null : step.previous().version());
             json.objectOrNull("plan", step.plan(), plan -> plan.write(json));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 final class RoutersCommand extends StoreCommand {
 
     @Mixin
-    private NodeTlsOptions trust = new NodeTlsOptions();
+    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
 
     RoutersCommand(Terminal terminal) {
         super(terminal);
@@ -32,7 +32,7 @@ final class RoutersCommand extends StoreCommand {
     int run(StoredVersions versions) {
         Revision current = versions.source().current();
         ConnectedRouters routers = BusyIndicator.run(
-                terminal, "querying the nodes", () -> ConnectedRouters.query(current, trust::applyTo));
+                terminal, "querying the nodes", () -> ConnectedRouters.query(current, tlsOptions::applyTo));
         RoutersReport report = new RoutersReport(store.toString(), current.version(), routers);
         print(report);
         routers.problems().forEach(terminal::warn);

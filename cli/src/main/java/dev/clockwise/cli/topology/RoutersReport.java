@@ -35,8 +35,8 @@ record RoutersReport(String name, long version, ConnectedRouters routers) implem
             table.addRow(
                     router.name(),
                     router.host(),
-                    router.since().toString(),
-                    Formatting.count(router.nodes()),
+                    router.connectedSince().toString(),
+                    Formatting.count(router.connectedNodes()),
                     Objects.toString(router.version(), "-"),
                     stateName(router));
         }
@@ -55,9 +55,9 @@ record RoutersReport(String name, long version, ConnectedRouters routers) implem
                         routers.entries(),
                         router -> json.text("name", router.name())
                                 .text("host", router.host())
-                                .text("since", router.since().toString())
-                                .number("nodes", router.nodes())
-                                .count("version", router.version())
+                                .text("since", router.connectedSince().toString())
+                                .number("nodes", router.connectedNodes())
+                                .numberOrNull("version", router.version())
                                 .text("state", stateName(router)))
                 .array("problems", routers.problems(), json::text);
     }

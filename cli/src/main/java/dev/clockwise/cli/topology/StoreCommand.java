@@ -25,7 +25,7 @@ abstract class StoreCommand extends ReportCommand {
 
     @Override
     public Integer call() {
-        store = store.orLocal(terminal);
+        store = store.orLocalDefault(terminal);
         try (StoredVersions versions =
                 BusyIndicator.run(terminal, "reading the topology", () -> new StoredVersions(store))) {
             return run(versions);

@@ -9,7 +9,7 @@ import java.io.IOException;
 /** The local Redis Cluster for {@code up --cluster}: primaries with one replica each, plus an empty spare server. */
 final class DemoCluster implements AutoCloseable {
 
-    /** Failover requires a majority of the primaries, so fewer than three could not survive a failure. */
+    /** The smallest number of primaries that can survive a failure, because failover requires a majority of them. */
     static final int MIN_PRIMARIES = 3;
 
     static final int MAX_PRIMARIES = 16;
@@ -28,7 +28,7 @@ final class DemoCluster implements AutoCloseable {
     }
 
     /** Returns the {@code cluster://} URL. */
-    String name() {
+    String url() {
         return cluster.name();
     }
 
@@ -39,13 +39,13 @@ final class DemoCluster implements AutoCloseable {
                     + primary.process().pid() + ", with a replica at "
                     + address(cluster.replicas().get(i)));
         }
-        terminal.println("embedded " + RedisBinary.selected() + " as " + name() + "; " + address(spare)
+        terminal.println("embedded " + RedisBinary.selected() + " as " + url() + "; " + address(spare)
                 + " is an empty spare that you can add");
     }
 
     /** Prints commands that add the spare server and crash a primary. */
     void printExampleCommands(Terminal terminal) {
-        terminal.println("  clockwise move -t " + name() + " --add " + address(spare));
+        terminal.println("  clockwise move -t " + url() + " --add " + address(spare));
         terminal.println("  kill -9 " + cluster.primaries().get(0).process().pid());
     }
 

@@ -23,7 +23,7 @@ final class DemoTraffic implements AutoCloseable {
     private static final int REPORT_INTERVAL_ROUNDS = 10;
     private static final long PAUSE_NANOS = 200_000;
 
-    /** Effectively unlimited, because the router enforces its own timeouts. */
+    /** The client timeout, which is effectively unlimited because the router enforces its own timeouts. */
     static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final Terminal terminal;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class EmbeddedServers implements AutoCloseable {
 
-    /** Prevents a mistake in a topology file from starting thousands of processes. */
+    /** Maximum number of servers, so that a mistake in a topology file cannot start thousands of processes. */
     static final int MAX_SERVERS = 64;
 
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
@@ -142,8 +142,8 @@ final class EmbeddedServers implements AutoCloseable {
     }
 
     /**
-     * Keeps the reserved servers that this revision references running, even if its move is canceled, because the next
-     * move inspects them.
+     * Marks the reserved servers that the revision references as in use. They then keep running even if the move is
+     * canceled, because the next move inspects them.
      */
     void retainReferenced(Revision revision) {
         addresses(revision).forEach(reserved::remove);

@@ -47,20 +47,20 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
 
-    /** Leaves time to observe the failover before a dead server is restarted. */
+    /** Delay before a dead server is restarted, which gives the user time to observe the failover. */
     private static final long RESTART_DELAY_SECONDS = 3;
 
     private final Path path;
-    private final StoreSource file;
-    private final TopologyFeed served;
+    private final StoreSource fileSource;
+    private final TopologyFeed feed;
     private final EmbeddedServers servers = new EmbeddedServers(this::restartLater);
     private @Nullable ProvisioningSocket provisioningSocket;
     private boolean closed;
 
     private EmbeddingSource(Path path) {
         this.path = path;
-        file = TopologySource.open(path);
-        served = new TopologyFeed(path.toString(), file.current());
+        fileSource = TopologySource.open(path);
+        feed = new TopologyFeed(path.toString(), fileSource.current());
     }
 
     /**
@@ -76,8 +76,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     static EmbeddingSource open(Path path, @Nullable ReplicasOption replicas) {
         EmbeddingSource source = new EmbeddingSource(path);
         try {
-            source.served.adopt(source.startServers(true, replicas));
-            var unused = source.file.watch(source::onFileChanged);
+            source.feed.adopt(source.startServers(true, replicas));
+            var unused = source.fileSource.watch(source::onFileChanged);
             return source;
         } catch (RuntimeException e) {
             source.close();
@@ -126,8 +126,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
             // This runs on the file watcher's thread, which must not block on a write to the file.
             new Thread(this::startServersOrReportError, "clockwise-embedded").start();
         } else {
-            served.adopt(revision);
-            served.tell();
+            feed.adopt(revision);
+            feed.tell();
         }
     }
 
@@ -135,8 +135,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
         try {
             var unused = startServers(false, null); // The file watcher delivers the resulting revision.
         } catch (RuntimeException e) {
-            served.fail(e);
-            served.tell();
+            feed.fail(e);
+            feed.tell();
         }
     }
 
@@ -146,8 +146,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
      * @param isStartup whether this is the first call, when all embedded servers are still empty
      */
     private synchronized Revision startServers(boolean isStartup, @Nullable ReplicasOption replicas) {
-        Topology running = served.current().topology();
-        Revision current = file.current();
+        Topology running = feed.current().topology();
+        Revision current = fileSource.current();
         try {
             if (replicas != null) {
                 replicas.validate(current.topology());
@@ -156,7 +156,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
                 running = servers.withAddresses(current.topology(), running);
                 openProvisioningSocket();
                 replace(current, isStartup ? firstRevision(current, running, replicas) : current.then(running));
-                current = file.current();
+                current = fileSource.current();
             }
             return current;
         } catch (IOException e) {
@@ -196,7 +196,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
      * data loss.
      */
     private synchronized void restart(String address) {
-        Revision current = served.current();
+        Revision current = feed.current();
         Node node = current.topology().nodes().stream()
                 .filter(candidate -> address.equals(candidate.address()))
                 .findFirst()
@@ -240,19 +240,19 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
         if (closed) {
             throw new IOException("clockwise up has stopped");
         }
-        return servers.reserve(file.current());
+        return servers.reserve(fileSource.current());
     }
 
     @Override
     public synchronized void release(String address) {
-        if (file.refresh()) { // if the file cannot be read, keep the server running
-            servers.release(address, file.current());
+        if (fileSource.refresh()) { // if the file cannot be read, keep the server running
+            servers.release(address, fileSource.current());
         }
     }
 
     /**
-     * Writes a revision using compare-and-set. On a conflict, returns normally and {@code file} holds the competing
-     * revision.
+     * Writes a revision using compare-and-set. On a conflict, returns normally, and {@code fileSource} holds the
+     * competing revision.
      */
     private void replace(Revision before, Revision next) throws IOException {
         FileStore.refuseConfigMap(path);
@@ -260,21 +260,22 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
             throw new IOException("their addresses must be written to the topology file: make the file and its"
                     + " directory writable, or serve a copy");
         }
-        Path copy = CommentBackup.create(path, before.version());
+        Path backup = CommentBackup.create(path, before.version());
         try {
-            file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED)
+            fileSource
+                    .propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED)
                     .toCompletableFuture()
                     .join();
-            if (copy != null) {
+            if (backup != null) {
                 LOG.info(
                         "wrote the embedded node addresses to {}, which removed its comments; the"
                                 + " previous file is saved as {}",
                         path,
-                        copy);
+                        backup);
             }
         } catch (CompletionException e) {
-            if (copy != null) {
-                Files.delete(copy);
+            if (backup != null) {
+                Files.delete(backup);
             }
             if (!(e.getCause() instanceof VersionConflictException)) {
                 throw new IOException(
@@ -285,46 +286,46 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
 
     @Override
     public CompletionStage<Boolean> mayPublish() {
-        return file.mayPublish();
+        return fileSource.mayPublish();
     }
 
     @Override
     public boolean isRemote() {
-        return file.isRemote();
+        return fileSource.isRemote();
     }
 
     @Override
     public String name() {
-        return file.name();
+        return fileSource.name();
     }
 
     @Override
     public CompletionStage<Revision> read() {
-        return file.read();
+        return fileSource.read();
     }
 
     @Override
     public List<HistoryEntry> history(long first, long last) {
-        return file.history(first, last);
+        return fileSource.history(first, last);
     }
 
     @Override
     public Revision current() {
-        return served.current();
+        return feed.current();
     }
 
     @Override
     public CompletionStage<Revision> readNewest() {
-        return file.readNewest();
+        return fileSource.readNewest();
     }
 
     @Override
     public Subscription watch(Listener listener) {
-        Subscription topologies = served.watch(listener);
-        Subscription problems = file.watch(new ErrorForwarder(listener));
+        Subscription revisionSubscription = feed.watch(listener);
+        Subscription errorSubscription = fileSource.watch(new ErrorForwarder(listener));
         return () -> {
-            topologies.close();
-            problems.close();
+            revisionSubscription.close();
+            errorSubscription.close();
         };
     }
 
@@ -346,18 +347,20 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     @Override
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
-        return file.propose(expectedVersion, next, command, noActiveNode);
+        return fileSource.propose(expectedVersion, next, command, noActiveNode);
     }
 
     @Override
     @SuppressWarnings("try") // the socket is a resource only so that it gets closed
     public synchronized void close() {
         closed = true;
-        served.close();
+        feed.close();
         try (servers;
-                file;
+                fileSource;
                 ProvisioningSocket unused = provisioningSocket) {
-            for (Revision current = file.current(); servers.isAnyReferencedBy(current); current = file.current()) {
+            for (Revision current = fileSource.current();
+                    servers.isAnyReferencedBy(current);
+                    current = fileSource.current()) {
                 replace(current, current.then(servers.withPlaceholders(current.topology())));
             }
         } catch (IOException e) {

@@ -70,7 +70,7 @@ public final class ProvisioningClient implements AutoCloseable {
                 } catch (IOException e) {
                     throw new CliException(
                             "could not start an embedded server for node " + node.quotedId() + " (" + e.getMessage()
-                                    + "): give it an address such as redis://HOST:PORT; nothing was changed",
+                                    + "): set an address such as redis://HOST:PORT; nothing was changed",
                             e);
                 }
             }

@@ -22,7 +22,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Runs {@code clockwise up -c}: starts the listeners configured in a server document and serves until shutdown. */
+/**
+ * Runs {@code clockwise up -c}: starts the listeners defined in a server document (the router's configuration file) and
+ * serves until shutdown.
+ */
 final class ServerDocumentRunner {
 
     private final Terminal terminal;
@@ -57,7 +60,7 @@ final class ServerDocumentRunner {
             printAdminUrl(admin, server);
             terminal.out().flush();
             signal.await();
-            server.drain(document.drain());
+            server.drain(document.drainTimeout());
         } catch (IOException e) {
             throw new CliException(e.getMessage() + "; nothing was started", e);
         }
@@ -102,7 +105,7 @@ final class ServerDocumentRunner {
     private void printAdminUrl(@Nullable AdminServer admin, RouterServer server) {
         if (admin != null) {
             boolean hasSeveralClusters = server.clusters().size() > 1;
-            String first = server.clusters().get(0).cluster().name();
+            String first = server.clusters().get(0).settings().name();
             terminal.println(UpCommand.adminLine(admin, hasSeveralClusters ? "&cluster=" + first : ""));
         }
     }
@@ -110,7 +113,7 @@ final class ServerDocumentRunner {
     private void printListener(RouterServer.RunningCluster served) {
         String host = served.listener().address().getAddress().getHostAddress();
         Topology topology = served.source().current().topology();
-        terminal.println("serving cluster " + served.cluster().name() + " on "
+        terminal.println("serving cluster " + served.settings().name() + " on "
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "
                 + Formatting.plural(topology.nodes().size(), "node") + ", "

@@ -245,12 +245,12 @@ public final class UpCommand implements Callable<Integer> {
                 DemoCluster demoCluster = startDemoCluster();
                 TopologySource source = demoCluster == null
                         ? openSource(demoTopology, replication)
-                        : ClusterSource.open(demoCluster.name());
+                        : ClusterSource.open(demoCluster.url());
                 RedisListener listener = RedisListener.start(
-                        source, listenerOptions(listenPort, threadCount).withHotKeys(hotKeys()));
+                        source, listenerOptions(listenPort, threadCount).withHotKeys(hotKeyOptions()));
                 AdminServer admin = startAdmin(adminOptions, listener, source);
-                Watchdog registration = RouterRegistration.register(admin, List.of(servedName(source)))) {
-            listener.startPresence();
+                Watchdog registration = RouterRegistration.register(admin, List.of(servedLocation(source)))) {
+            listener.startAnnouncingPresence();
             WebPageLauncher.announce(terminal, admin, open);
             printStartupSummary(listener, admin, source, demoTopology, demoCluster);
             try (DemoTraffic client = traffic ? new DemoTraffic(listener.address(), source::current, terminal) : null;
@@ -265,7 +265,7 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** Returns the location from which other subcommands can open the topology, or an empty string for inline nodes. */
-    private String servedName(TopologySource source) {
+    private String servedLocation(TopologySource source) {
         TopologyLocation location = topology.location();
         return location != null ? location.withSecrets() : topology.hasTopology() ? "" : source.name();
     }
@@ -294,7 +294,7 @@ public final class UpCommand implements Callable<Integer> {
                         allowSlowlog ? List.of(Authenticator.DEFAULT_USER) : List.of()));
     }
 
-    private HotKeyOptions hotKeys() {
+    private HotKeyOptions hotKeyOptions() {
         HotKeyOptions options =
                 showKeys || !topology.hasTopology() ? HotKeyOptions.DEFAULT.withNamesShown() : HotKeyOptions.DEFAULT;
         return nearCache ? options.withNearCache() : options;
@@ -325,19 +325,19 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private TopologySource openSource(@Nullable DemoTopology demoTopology, @Nullable ReplicasOption replication) {
-        TopologyLocation name = demoTopology == null
+        TopologyLocation location = demoTopology == null
                 ? topology.location()
                 : new TopologyLocation(demoTopology.file().toString());
         if (replication != null) {
-            if (name == null || !Stores.isFile(name.withSecrets())) {
+            if (location == null || !Stores.isFile(location.withSecrets())) {
                 throw replication.notEmbeddedError("only a topology file or the demo can have embedded nodes");
             }
-            return EmbeddingSource.open(Path.of(name.withSecrets()), replication);
+            return EmbeddingSource.open(Path.of(location.withSecrets()), replication);
         }
-        if (name == null) {
+        if (location == null) {
             return new FixedTopologySource(topology.readInlineWithHashTags(terminal));
         }
-        return EmbeddingSource.openByName(name.withSecrets());
+        return EmbeddingSource.openByName(location.withSecrets());
     }
 
     private void printStartupSummary(

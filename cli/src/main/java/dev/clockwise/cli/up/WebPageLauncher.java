@@ -17,7 +17,7 @@ final class WebPageLauncher {
     static void announce(Terminal terminal, @Nullable AdminServer admin, boolean openBrowser) {
         if (admin != null) {
             terminal.println(
-                    admin.opensLesson() ? "see why keys barely move: " : "see your fleet: ",
+                    admin.isTutorialHomePage() ? "see why keys barely move: " : "see your fleet: ",
                     Styled.bold(admin.pageUrl()));
             terminal.out().flush();
             if (openBrowser) {

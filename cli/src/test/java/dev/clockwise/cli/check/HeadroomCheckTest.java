@@ -32,7 +32,7 @@ class HeadroomCheckTest {
     }
 
     private static double fullest(CheckInput input, String lost, double used) {
-        double sum = input.active().stream()
+        double sum = input.activeShares().stream()
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
         double fullest = 0;
@@ -59,7 +59,7 @@ class HeadroomCheckTest {
             assertThat(fullest(inputs.input(), store, 0.73))
                     .isLessThanOrEqualTo(Objects.requireNonNull(finding.value()) + 1e-12);
         }
-        assertThat(inputs.input().fullest().node().id()).isNotEqualTo("store-c2");
+        assertThat(inputs.input().mostLoaded().node().id()).isNotEqualTo("store-c2");
     }
 
     @Test

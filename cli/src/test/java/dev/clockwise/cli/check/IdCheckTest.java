@@ -80,7 +80,7 @@ class IdCheckTest {
         Inputs inputs = Inputs.of(RingRule.NATIVE, ids);
         CheckFinding finding = inputs.findings(CHECK).get(0);
         Placement before = inputs.input().placement();
-        String old = inputs.input().active().stream()
+        String old = inputs.input().activeShares().stream()
                 .max(Comparator.comparing(Balance.NodeShare::share))
                 .orElseThrow()
                 .node()

@@ -91,7 +91,7 @@ class KeyCheckTest {
                 .startsWith("the keys of one hash tag take 33.3 % of accesses, 1.000 times the target load of their"
                         + " node \"redis-");
         assertThat(findings.get(0).remedy()).contains("or split them across several hash tags");
-        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
+        AccessLogReport report = Objects.requireNonNull(inputs.input().accessLog());
         assertThat(report.distinct()).isCloseTo(30_000, within(500L));
         assertThat(report.distinctParts()).isEqualTo(3);
         assertThat(report.randomSkewBound()).isCloseTo(3, within(0.001));
@@ -120,7 +120,7 @@ class KeyCheckTest {
     @Test
     void singleKeyIsReportedAsCauseOfSkew() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
-        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
+        AccessLogReport report = Objects.requireNonNull(inputs.input().accessLog());
         assertThat(report.verdict())
                 .isEqualTo("keys: one key alone takes 6.000 times its node's target load. Accesses have max/mean"
                         + " 6.000; the placement alone explains 1.098, chance alone up to 6.000, and both together"
@@ -138,7 +138,7 @@ class KeyCheckTest {
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
         List<CheckFinding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.SKEWED_KEYS);
-        AccessLogReport report = Objects.requireNonNull(inputs.input().keys());
+        AccessLogReport report = Objects.requireNonNull(inputs.input().accessLog());
         assertThat(findings.get(0).value())
                 .isEqualTo(report.accessBalance().maxOverMean().toDouble());
         assertThat(report.cause()).isEqualTo(AccessLogReport.Cause.KEYS);

@@ -61,7 +61,7 @@ class AdviceTest {
         Advice kept = advice(comparison, Thresholds.DEFAULT.withMaxRatio(own));
         assertThat(kept.keepsCurrent()).isTrue();
         assertThat(kept.migrationShare()).isNull();
-        assertThat(kept.sentence()).startsWith("keep ring of 160 points: max/mean is 1.");
+        assertThat(kept.describe()).startsWith("keep ring of 160 points: max/mean is 1.");
         Advice changed = advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(own)));
         assertThat(changed.keepsCurrent()).isFalse();
     }
@@ -85,7 +85,7 @@ class AdviceTest {
         Movement change = Movement.between(
                 comparison.placement(row(comparison, "ring of 160 points")), comparison.placement(slots.choice()));
         assertThat(slots.migrationShare()).isEqualTo(change.moved());
-        assertThat(slots.sentence())
+        assertThat(slots.describe())
                 .startsWith("change to slots 2^16: ")
                 .endsWith("; switching moves " + change.moved().toPercent(1) + " of keys once");
     }
@@ -241,6 +241,6 @@ class AdviceTest {
     @Test
     void oneNodeNeedsNoAdvice() {
         Advice advice = advice(compare(nodes(ModuloRule.NATIVE, 1)), Thresholds.DEFAULT);
-        assertThat(advice.sentence()).isEqualTo("keep modulo: one node owns every key");
+        assertThat(advice.describe()).isEqualTo("keep modulo: one node owns every key");
     }
 }

@@ -39,7 +39,7 @@ class ScenarioTest {
         "0.000000001 0.000000002 0.000000001, 0.000000001",
     })
     void theJoinerHasTheMeanWeightOrTheNearestThereIs(String weights, String mean) {
-        assertThat(Scenario.of(weighing(weights)).joiner().weight()).isEqualByComparingTo(mean);
+        assertThat(Scenario.of(weighing(weights)).addedNode().weight()).isEqualByComparingTo(mean);
     }
 
     @Test
@@ -49,28 +49,28 @@ class ScenarioTest {
                 .map(parts -> Node.of(parts[0]).withZone(parts[1].isEmpty() ? null : parts[1]))
                 .toArray(Node[]::new);
         Topology topology = Topology.of(nodes);
-        assertThat(Scenario.of(topology).joiner().zone()).isEqualTo("c");
-        assertThat(Scenario.of(topology).zones()).isEqualTo(3);
+        assertThat(Scenario.of(topology).addedNode().zone()).isEqualTo("c");
+        assertThat(Scenario.of(topology).zoneCount()).isEqualTo(3);
         Topology drained = topology.with(Node.of("b1").withZone("b").withWeight(0));
-        assertThat(Scenario.of(drained).joiner().zone()).isEqualTo("b");
+        assertThat(Scenario.of(drained).addedNode().zone()).isEqualTo("b");
         Node named = Node.of("new").withWeight(3);
-        assertThat(Scenario.of(topology, named, Optional.of("a1")).joiner()).isEqualTo(named.withZone("c"));
-        assertThat(Scenario.of(weighing("1 1")).joiner().zone()).isNull();
+        assertThat(Scenario.of(topology, named, Optional.of("a1")).addedNode()).isEqualTo(named.withZone("c"));
+        assertThat(Scenario.of(weighing("1 1")).addedNode().zone()).isNull();
     }
 
     @Test
     void theJoinersIdIsFree() {
         Topology topology = Topology.of(Node.of("new-node"), Node.of("new-node-2"));
-        assertThat(Scenario.of(topology).joiner().id()).isEqualTo("new-node-3");
-        assertThat(Scenario.of(weighing("1")).joiner().id()).isEqualTo("new-node");
+        assertThat(Scenario.of(topology).addedNode().id()).isEqualTo("new-node-3");
+        assertThat(Scenario.of(weighing("1")).addedNode().id()).isEqualTo("new-node");
     }
 
     @Test
     void worksAtMaximumEpoch() {
         Topology last = weighing("1 0").withEpoch(Long.MAX_VALUE);
         Scenario scenario = Scenario.of(last);
-        assertThat(scenario.topology().plus(scenario.joiner()).nodes()).hasSize(3);
-        assertThat(scenario.activeNodes()).isEqualTo(1);
+        assertThat(scenario.topology().plus(scenario.addedNode()).nodes()).hasSize(3);
+        assertThat(scenario.activeNodeCount()).isEqualTo(1);
         assertThat(scenario.hasEqualWeights()).isTrue();
         assertThat(Scenario.of(weighing("1 2")).hasEqualWeights()).isFalse();
     }

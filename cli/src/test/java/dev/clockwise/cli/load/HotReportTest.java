@@ -25,7 +25,7 @@ class HotReportTest {
         assertThat(report.nodes())
                 .as("a router that has restarted adds nothing to what was sent")
                 .containsExactly(new HotReport.NodeLoad("a", 8000, 3000));
-        assertThat(report.hot())
+        assertThat(report.hotKeys())
                 .singleElement()
                 .usingRecursiveComparison()
                 .isEqualTo(new BusyKey(new byte[] {'k'}, 1, "d", "a", 3000, 1000, 0.5, START, "sub-keys", true));

@@ -19,7 +19,7 @@ class FleetLogTest {
         assertThat(logOf(
                         Node.of("a").withAddress("redis://:secret@Host"),
                         Node.of("b").withAddress("host:6379")))
-                .contains("WARN", "one address, host:6379")
+                .contains("WARN", "the same address, host:6379")
                 .doesNotContain("secret");
         assertThat(logOf(Node.of("host:1"), Node.of("host:2"))).doesNotContain("WARN");
     }

@@ -27,7 +27,7 @@ class KubernetesExampleTest {
     void itServesAndItsProbesNeedNoToken() throws Exception {
         String manifest = Files.readString(Path.of("../examples/kubernetes/routers.yaml"));
         try (Site site = new Site()) {
-            String source = site.own(EtcdEnsemble.start(1)).name("/clockwise/cache");
+            String source = site.own(EtcdEnsemble.start(1)).storeUri("/clockwise/cache");
             site.publish(source, site.startServers());
             List<Integer> ports = FreePorts.take(2);
             Path document = Files.writeString(

@@ -48,7 +48,7 @@ class MoveMeasures {
         void start(String store, int routers, Strings strings) throws Exception {
             source = switch (store) {
                 case "ZooKeeper" -> new Keepers(site, null).source();
-                case "etcd" -> site.own(EtcdEnsemble.start(3)).name("/site");
+                case "etcd" -> site.own(EtcdEnsemble.start(3)).storeUri("/site");
                 default -> site.file("topology.yaml").toString();
             };
             site.publish(source, site.startServers());

@@ -39,7 +39,7 @@ final class Network {
         }
         for (Link link : links) {
             if (link.from().equals(name) || link.to().equals(name)) {
-                link.proxy().setFault(NetworkFault.DEAF);
+                link.proxy().setFault(NetworkFault.STALLED);
             }
         }
     }

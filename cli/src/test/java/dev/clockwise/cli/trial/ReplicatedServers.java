@@ -48,7 +48,7 @@ final class ReplicatedServers {
         this.site = site;
         this.binary = binary;
         etcd = site.own(Ensemble.start("etcd", 1));
-        store = etcd.name("/fleet");
+        store = etcd.storeUri("/fleet");
         List<Node> nodes = new ArrayList<>();
         for (int port : site.startServers(count, binary)) {
             proxies.add(site.own(FaultProxy.start(port)));

@@ -72,7 +72,7 @@ class ZoneTrialTest {
                     servers,
                     ledger,
                     2,
-                    node -> servers.proxies.get(node).setFault(NetworkFault.DEAF),
+                    node -> servers.proxies.get(node).setFault(NetworkFault.STALLED),
                     node -> servers.proxies.get(node).setFault(NetworkFault.NONE));
         }
         ledger.verify(ports.get(0));

@@ -51,13 +51,13 @@ public final class HashFunction {
     public static final HashFunction FNV1A_64 = ofNumber("fnv1a_64", 64, Fnv::fnv1ax64);
 
     /** MD5 (RFC 1321). */
-    public static final HashFunction MD5 = ofDigest("md5", 128, JdkDigest.MD5::of);
+    public static final HashFunction MD5 = ofDigest("md5", 128, JdkDigest.MD5::digest);
 
     /** SHA-1 (FIPS 180-4). */
-    public static final HashFunction SHA1 = ofDigest("sha1", 160, JdkDigest.SHA_1::of);
+    public static final HashFunction SHA1 = ofDigest("sha1", 160, JdkDigest.SHA_1::digest);
 
     /** SHA-256 (FIPS 180-4). */
-    public static final HashFunction SHA256 = ofDigest("sha256", 256, JdkDigest.SHA_256::of);
+    public static final HashFunction SHA256 = ofDigest("sha256", 256, JdkDigest.SHA_256::digest);
 
     /** The implementation of a hash function that returns an integer. Must be thread-safe. */
     public interface Numeric {

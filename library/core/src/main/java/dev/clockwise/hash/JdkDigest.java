@@ -16,7 +16,7 @@ final class JdkDigest {
         this.instance = ThreadLocal.withInitial(() -> lookUp(algorithm));
     }
 
-    byte[] of(byte[] bytes, int offset, int length) {
+    byte[] digest(byte[] bytes, int offset, int length) {
         MessageDigest digest = instance.get();
         digest.update(bytes, offset, length);
         return digest.digest();

@@ -38,7 +38,7 @@ public final class PositionHash {
     private final Space space;
     private final @Nullable HashTag tag;
 
-    /** Null if there are none, so that lookups can skip them with a single check. */
+    /** The tag prefixes, or null if there are none, so that lookups can skip them with a single check. */
     private final @Nullable TagPrefixes tagPrefixes;
 
     private final String prefix;

@@ -14,7 +14,7 @@ final class TagPrefixes {
     private static final int MAX_COUNT = 64;
     private static final int MAX_LENGTH = 128;
 
-    /** Sorted, so that scanning backward finds the longest match first. */
+    /** The prefixes, sorted so that scanning backward finds the longest match first. */
     final List<String> texts;
 
     private final byte[][] bytes;

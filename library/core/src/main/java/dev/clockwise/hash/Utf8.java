@@ -46,7 +46,10 @@ public final class Utf8 {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Assumes ASCII and verifies that afterward, which is faster than branching on each character. */
+    /**
+     * Encodes the text into the buffer. It assumes ASCII and checks that assumption afterward, which is faster than
+     * branching on each character.
+     */
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {

@@ -8,7 +8,10 @@ public final class ArcSweep {
 
     /** Receives each intersection, in position order. */
     public interface Visitor {
-        /** Called with an inclusive range of positions and the cell that contains it on each side. */
+        /**
+         * Called with an inclusive range of positions and, for each side, the index of the cell (arc or slot) that
+         * contains the range.
+         */
         void visit(int cellBefore, int cellAfter, Position from, Position to);
     }
 

@@ -19,12 +19,12 @@ import java.util.Map;
 /** Compares the preference lists of two placements, arc by arc. */
 public final class CopySweep {
 
-    private record NodeTallies(Node node, Tally created, Tally kept, Tally dropped) {}
+    private record NodeTotals(Node node, Tally created, Tally kept, Tally dropped) {}
 
     private final KeyMeasure measure;
     private final Topology after;
-    private final Map<String, NodeTallies> talliesById = new HashMap<>();
-    private final List<CopyArc> changed = new ArrayList<>();
+    private final Map<String, NodeTotals> totalsById = new HashMap<>();
+    private final List<CopyArc> changedArcs = new ArrayList<>();
 
     private CopySweep(Placement after) {
         this.measure = KeyMeasure.of(after.keyHash());
@@ -44,30 +44,30 @@ public final class CopySweep {
                         to,
                         arcsBefore.owners(cellBefore, copiesBefore),
                         arcsAfter.owners(cellAfter, copiesAfter))));
-        List<NodeCopies> nodes = sweep.talliesById.values().stream()
-                .sorted(Comparator.comparing(tallies -> tallies.node.id(), Node.ID_ORDER))
-                .map(tallies -> new NodeCopies(
-                        tallies.node, tallies.created.share(), tallies.kept.share(), tallies.dropped.share()))
+        List<NodeCopies> nodes = sweep.totalsById.values().stream()
+                .sorted(Comparator.comparing(totals -> totals.node.id(), Node.ID_ORDER))
+                .map(totals -> new NodeCopies(
+                        totals.node, totals.created.share(), totals.kept.share(), totals.dropped.share()))
                 .toList();
-        return new CopyMovement(copiesAfter, nodes, List.copyOf(sweep.changed));
+        return new CopyMovement(copiesAfter, nodes, List.copyOf(sweep.changedArcs));
     }
 
     private void add(CopyArc arc) {
         List<String> idsBefore = arc.before().stream().map(Node::id).toList();
         List<String> idsAfter = arc.after().stream().map(Node::id).toList();
         for (Node node : arc.before()) {
-            count(arc, idsAfter.contains(node.id()) ? talliesFor(node).kept : talliesFor(node).dropped);
+            addArcTo(arc, idsAfter.contains(node.id()) ? totalsFor(node).kept : totalsFor(node).dropped);
         }
         for (Node node : arc.after()) {
             if (!idsBefore.contains(node.id())) {
-                count(arc, talliesFor(node).created);
+                addArcTo(arc, totalsFor(node).created);
             }
         }
-        CopyArc last = changed.isEmpty() ? null : changed.get(changed.size() - 1);
+        CopyArc last = changedArcs.isEmpty() ? null : changedArcs.get(changedArcs.size() - 1);
         if (last != null && canMerge(last, arc)) {
-            changed.set(changed.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
+            changedArcs.set(changedArcs.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
         } else if (!idsBefore.equals(idsAfter)) {
-            changed.add(arc);
+            changedArcs.add(arc);
         }
     }
 
@@ -80,13 +80,13 @@ public final class CopySweep {
                         .equals(arc.from().toBigInteger());
     }
 
-    private NodeTallies talliesFor(Node node) {
-        return talliesById.computeIfAbsent(
+    private NodeTotals totalsFor(Node node) {
+        return totalsById.computeIfAbsent(
                 node.id(),
-                id -> new NodeTallies(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
+                id -> new NodeTotals(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
     }
 
-    private static void count(CopyArc arc, Tally tally) {
-        tally.add(arc.from(), arc.to());
+    private static void addArcTo(CopyArc arc, Tally accumulator) {
+        accumulator.add(arc.from(), arc.to());
     }
 }

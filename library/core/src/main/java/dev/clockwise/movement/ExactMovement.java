@@ -33,10 +33,10 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
      * Returns the share of keys that change owner, or empty if the common period is too long. Both placements must be
      * partitions with the same key hash.
      */
-    public static Optional<Share> moved(Placement before, Placement after) {
+    public static Optional<Share> movedShare(Placement before, Placement after) {
         return Optional.of(new PeriodicMovement(before, after))
                 .filter(PeriodicMovement::hasShortPeriod)
-                .map(PeriodicMovement::moved);
+                .map(PeriodicMovement::movedShare);
     }
 
     /** Computes the movement between two placements for which {@code Movement.isExact} is true. */
@@ -49,17 +49,20 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
 
     private static ExactMovement between(Arcs before, Arcs after, KeyMeasure measure) {
         ArcList arcs = ArcList.of(before, after);
-        Map<Long, KeyMeasure.Tally> tallies = new HashMap<>();
+        Map<Long, KeyMeasure.Tally> accumulators = new HashMap<>();
         long width = after.nodes().size() + 1L;
         for (int run = 0; run < arcs.runCount(); run++) {
             Position start = arcs.start(run);
             Position end = arcs.end(run);
-            tallies.computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())
+            accumulators
+                    .computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())
                     .add(start, end);
         }
         List<Flow> flows = new ArrayList<>();
-        tallies.forEach((pair, tally) -> flows.add(new Flow(
-                ArcList.node(before, (int) (pair / width)), ArcList.node(after, (int) (pair % width)), tally.share())));
+        accumulators.forEach((pair, accumulator) -> flows.add(new Flow(
+                ArcList.node(before, (int) (pair / width)),
+                ArcList.node(after, (int) (pair % width)),
+                accumulator.share())));
         return new ExactMovement(flows, arcs);
     }
 }

@@ -27,7 +27,7 @@ final class PeriodicMovement {
     private final KeyMeasure measure;
     private final BigInteger period;
 
-    /** Both placements must be partitions, with the same key hash. */
+    /** Finds the common period of two placements. Both must be partitions with the same key hash. */
     PeriodicMovement(Placement before, Placement after) {
         this.before = (Partition) before.ownership();
         this.after = (Partition) after.ownership();
@@ -37,7 +37,10 @@ final class PeriodicMovement {
         period = n.divide(n.gcd(m)).multiply(m).min(this.before.space().size());
     }
 
-    /** Arcs do not repeat, so their period is the whole space. */
+    /**
+     * Returns the number of positions after which the owners repeat. Arcs do not repeat, so their period is the whole
+     * space.
+     */
     private static BigInteger period(Partition partition) {
         return partition instanceof Residues residues
                 ? BigInteger.valueOf(residues.modulus())
@@ -61,7 +64,7 @@ final class PeriodicMovement {
     }
 
     /** Returns the share of keys that change owner, without allocating a counter per node pair. */
-    Share moved() {
+    Share movedShare() {
         Map<String, Integer> indexById = new HashMap<>();
         for (int to = 0; to <= after.nodes().size(); to++) {
             indexById.put(ArcList.node(after, to).id(), to);
@@ -79,9 +82,9 @@ final class PeriodicMovement {
         IntFunction<BigInteger> withExtraValue = countBelow(measure.extraValues(), countsPerPeriod, groupOf);
         Share[] shares = new Share[groups];
         for (int group = 0; group < groups; group++) {
-            KeyMeasure.Tally tally = measure.tally();
-            tally.add(all.apply(group), withExtraValue.apply(group));
-            shares[group] = tally.share();
+            KeyMeasure.Tally accumulator = measure.tally();
+            accumulator.add(all.apply(group), withExtraValue.apply(group));
+            shares[group] = accumulator.share();
         }
         return shares;
     }

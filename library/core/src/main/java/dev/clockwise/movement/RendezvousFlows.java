@@ -81,17 +81,17 @@ final class RendezvousFlows {
         Map<Share, Share> integrals = new HashMap<>();
         Share sum = Share.ZERO;
         Share from = Share.ZERO;
-        Share heightFrom = height(from);
+        Share dAtFrom = evaluateD(from);
         for (Share to : ratios) {
-            Share heightTo = height(to);
-            sum = limitPrecision(sum.plus(to.minusOrZero(from).over(heightFrom.times(heightTo))));
+            Share dAtTo = evaluateD(to);
+            sum = limitPrecision(sum.plus(to.minusOrZero(from).over(dAtFrom.times(dAtTo))));
             integrals.put(to, sum);
             from = to;
-            heightFrom = heightTo;
+            dAtFrom = dAtTo;
         }
         BigInteger slope = weightsAfter.stream().reduce(BigInteger.ZERO, BigInteger::add);
         Share totalIntegral =
-                limitPrecision(sum.plus(Share.of(BigInteger.ONE, slope).over(heightFrom)));
+                limitPrecision(sum.plus(Share.of(BigInteger.ONE, slope).over(dAtFrom)));
 
         List<Flow> flows = new ArrayList<>();
         Map<List<Share>, Share> integralCache = new HashMap<>();
@@ -120,7 +120,7 @@ final class RendezvousFlows {
     }
 
     /** Evaluates D(u), as defined in the class comment. */
-    private Share height(Share u) {
+    private Share evaluateD(Share u) {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < nodes.size(); i++) {
             sum = sum.add(weightsBefore

@@ -81,13 +81,13 @@ final class ActiveNodes {
                 .toArray();
     }
 
-    /** Returns a preference list of up to {@code copies} nodes; see {@link #choose}. */
+    /** Returns a preference list of up to {@code copies} nodes; see {@link #writePreferenceList}. */
     PreferenceList preferenceList(NodeOrder walk, int cell, int steps, int copies) {
         if (copies < 0) {
             throw new IllegalArgumentException("copies must be 0 or more (was " + copies + ")");
         }
         Node[] chosen = new Node[Math.min(copies, count())];
-        choose(walk, cell, steps, chosen);
+        writePreferenceList(walk, cell, steps, chosen);
         return PreferenceList.of(chosen, copies);
     }
 
@@ -96,16 +96,17 @@ final class ActiveNodes {
      * second of each zone, and so on, which ensures that removing a node adds at most one other to the list. Does not
      * allocate.
      *
+     * @param cell the arc, slot or table entry at which the walk starts
      * @param steps the number of steps after which the walk has visited every node
      * @param result receives the nodes; its length is the number of copies requested
      */
-    int choose(NodeOrder walk, int cell, int steps, Node[] result) {
+    int writePreferenceList(NodeOrder walk, int cell, int steps, Node[] result) {
         int size = Math.min(result.length, count());
         if (zoneSizes.length == count()) {
-            return firstDistinct(walk, cell, steps, result, size);
+            return takeFirstDistinct(walk, cell, steps, result, size);
         }
         SeenNodes seen = SeenNodes.forCurrentThread(zoneSizes.length, count());
-        int taken = firstOfEachZone(walk, cell, steps, result, size, seen);
+        int taken = takeFirstOfEachZone(walk, cell, steps, result, size, seen);
         seen.clear();
         for (int rank = 2; taken < size; rank++) {
             taken = takeNthOfEachZone(rank, walk, cell, steps, result, taken, size, seen);
@@ -116,7 +117,7 @@ final class ActiveNodes {
 
     /** Takes the first distinct nodes. Used if every node is in its own zone. */
     @SuppressWarnings("ReferenceEquality") // each node has exactly one instance here
-    private int firstDistinct(NodeOrder walk, int cell, int steps, Node[] result, int size) {
+    private int takeFirstDistinct(NodeOrder walk, int cell, int steps, Node[] result, int size) {
         int taken = 0;
         for (int step = 0; taken < size && step < steps; step++) {
             Node node = nodes[walk.numberAt(cell, step)];
@@ -131,10 +132,10 @@ final class ActiveNodes {
         return taken;
     }
 
-    private int firstOfEachZone(NodeOrder walk, int cell, int steps, Node[] result, int size, SeenNodes seen) {
-        int wanted = Math.min(size, zoneSizes.length);
+    private int takeFirstOfEachZone(NodeOrder walk, int cell, int steps, Node[] result, int size, SeenNodes seen) {
+        int targetSize = Math.min(size, zoneSizes.length);
         int taken = 0;
-        for (int step = 0; taken < wanted && step < steps; step++) {
+        for (int step = 0; taken < targetSize && step < steps; step++) {
             int index = walk.numberAt(cell, step);
             if (seen.add(zoneOf[index])) {
                 result[taken++] = nodes[index];
@@ -145,13 +146,13 @@ final class ActiveNodes {
 
     private int takeNthOfEachZone(
             int rank, NodeOrder walk, int cell, int steps, Node[] result, int alreadyTaken, int size, SeenNodes seen) {
-        int wanted = countZonesWithAtLeast(rank);
+        int remainingZones = countZonesWithAtLeast(rank);
         int taken = alreadyTaken;
-        for (int step = 0; taken < size && wanted > 0 && step < steps; step++) {
+        for (int step = 0; taken < size && remainingZones > 0 && step < steps; step++) {
             int index = walk.numberAt(cell, step);
             if (seen.add(index) && seen.incrementZone(zoneOf[index]) == rank) {
                 result[taken++] = nodes[index];
-                wanted--;
+                remainingZones--;
             }
         }
         return taken;

@@ -27,7 +27,7 @@ final class ArcCompiler {
     private final int[] entries;
 
     private final List<Loser> losers = new ArrayList<>();
-    private int cells;
+    private int cellCount;
 
     /** Creates a compiler. There must be at least one point. */
     ArcCompiler(RingRule rule, RingPoints points) {
@@ -38,23 +38,23 @@ final class ArcCompiler {
         entries = new int[points.count() + 1];
     }
 
-    RingArcs compile(ActiveNodes members) {
+    RingArcs compile(ActiveNodes activeNodes) {
         switch (boundary) {
-            case AT_OR_BEFORE -> addCellsFromPoints();
+            case AT_OR_BEFORE -> addCellsStartingAtPoints();
             case NEAREST -> NearestArcs.of(space, points).forEach(this::addCell);
-            default -> addCellsToPoints();
+            default -> addCellsEndingAtPoints();
         }
         boolean descending = boundary == Boundary.AT_OR_BEFORE;
         losers.sort(Comparator.comparingInt(loser -> descending ? -loser.cell : loser.cell));
         for (int i = 0; i < losers.size(); i++) {
             Loser loser = losers.get(i);
-            long cellsBefore = descending ? cells - loser.cell : loser.cell + 1;
-            starts.set(cells + i, Position.of(cellsBefore + i));
-            entries[cells + i] = loser.point;
+            long cellsBefore = descending ? cellCount - loser.cell : loser.cell + 1;
+            starts.set(cellCount + i, Position.of(cellsBefore + i));
+            entries[cellCount + i] = loser.point;
         }
         int[] owners = new int[entries.length];
         Arrays.setAll(owners, entry -> points.owner(entries[entry]));
-        return new RingArcs(space, members, starts, owners, cells, losers.size(), descending);
+        return new RingArcs(space, activeNodes, starts, owners, cellCount, losers.size(), descending);
     }
 
     /** Returns the index, in sorted order, of the point for an entry of the compiled arcs. */
@@ -63,20 +63,20 @@ final class ArcCompiler {
     }
 
     /** Adds cells that end at their points, plus one for the positions after the last point. */
-    private void addCellsToPoints() {
-        boolean strictly = boundary == Boundary.STRICTLY_AFTER;
+    private void addCellsEndingAtPoints() {
+        boolean strictlyAfter = boundary == Boundary.STRICTLY_AFTER;
         int last = points.winner(points.count() - 1);
-        boolean hasTail = strictly || !points.position(last).equals(space.last());
+        boolean hasTail = strictlyAfter || !points.position(last).equals(space.last());
         boolean tailGoesToLast = hasTail && boundary == Boundary.AT_OR_AFTER_OR_LAST;
         // No position is strictly before 0, so a point at 0 owns only the final, wrapping cell.
-        int from = strictly && points.position(0).equals(ZERO) ? points.endOfTie(0) : 0;
+        int from = strictlyAfter && points.position(0).equals(ZERO) ? points.endOfTie(0) : 0;
         for (int first = from, end; first < points.count(); first = end) {
             end = points.endOfTie(first);
             addCell(first, tailGoesToLast && first == last ? first + 1 : end);
-            if (strictly) {
-                starts.set(cells, points.position(first));
+            if (strictlyAfter) {
+                starts.set(cellCount, points.position(first));
             } else {
-                starts.set(cells, points.position(first).next());
+                starts.set(cellCount, points.position(first).next());
             }
         }
         if (tailGoesToLast) {
@@ -87,13 +87,13 @@ final class ArcCompiler {
     }
 
     /** Adds cells that start at their points, plus one for the positions before the first point. */
-    private void addCellsFromPoints() {
+    private void addCellsStartingAtPoints() {
         if (!points.position(0).equals(ZERO)) {
-            entries[cells++] = points.winner(points.count() - 1);
+            entries[cellCount++] = points.winner(points.count() - 1);
         }
         for (int first = 0, end; first < points.count(); first = end) {
             end = points.endOfTie(first);
-            starts.set(cells, points.position(first));
+            starts.set(cellCount, points.position(first));
             addCell(first, end);
         }
     }
@@ -104,14 +104,14 @@ final class ArcCompiler {
      */
     private void addCell(int winner, int end) {
         for (int point = winner + 1; point < end; point++) {
-            losers.add(new Loser(cells, point));
+            losers.add(new Loser(cellCount, point));
         }
-        entries[cells++] = winner;
+        entries[cellCount++] = winner;
     }
 
     private void addCell(NearestArcs.Cell cell) {
-        cell.losers().forEach(point -> losers.add(new Loser(cells, point)));
-        starts.set(cells, Position.of(cell.start()));
-        entries[cells++] = cell.point();
+        cell.losers().forEach(point -> losers.add(new Loser(cellCount, point)));
+        starts.set(cellCount, Position.of(cell.start()));
+        entries[cellCount++] = cell.point();
     }
 }

@@ -5,7 +5,8 @@ import dev.clockwise.Space;
 import java.util.Arrays;
 
 /**
- * An index that finds the owner or cell of a position in a ring of at most 2^64 positions.
+ * An index that finds the owner of a position, or its cell (range of positions with one owner), in a ring of at most
+ * 2^64 positions.
  *
  * <p>Lookups are about O(1) for uniformly distributed points and O(log points) for clustered points. An owner is
  * represented by its node index, called its <em>code</em>. Immutable and thread-safe.
@@ -42,10 +43,13 @@ final class ArcIndex {
     /** The bucket value that means the owner must be found by searching. */
     private static final int NEEDS_SEARCH = -1;
 
-    /** Two codes of this width leave 2 bits for the cut. With more nodes, every lookup searches. */
+    /**
+     * The maximum width of a code in a bucket; two such codes leave 2 bits for the cut. If the node count needs wider
+     * codes, every lookup searches.
+     */
     private static final int MAX_CODE_BITS = 15;
 
-    /** Most arcs cover at most this many buckets. */
+    /** The minimum number of buckets to fill per arc. Most arcs cover no more than this. */
     private static final int MIN_FILL_BUCKETS = 16;
 
     /** The memory used by buckets and blocks per point, rounded up. */
@@ -64,42 +68,43 @@ final class ArcIndex {
     private final int cutMask;
 
     /**
-     * Indexes the first {@code cells} starts and owners. The length of both arrays is the number of points plus one.
+     * Indexes the first {@code cellCount} starts and owners. The length of both arrays is the number of points plus
+     * one.
      */
-    ArcIndex(Space space, int cells, long[] starts, int[] owners, int nodes) {
+    ArcIndex(Space space, int cellCount, long[] starts, int[] owners, int nodeCount) {
         this.starts = starts;
         this.owners = owners;
-        buckets = new int[bucketCount(starts.length - 1L, nodes)];
+        buckets = new int[bucketCount(starts.length - 1L, nodeCount)];
         blocks = new int[blockCount(starts.length - 1L)];
         leadingZeros = Long.numberOfLeadingZeros(space.last().low());
-        codeBits = codeBits(nodes);
+        codeBits = codeBits(nodeCount);
         codeMask = (1 << codeBits) - 1;
         cutMask = codeBits > MAX_CODE_BITS ? 0 : -1 >>> (2 * codeBits);
-        writeBlocks(cells);
+        writeBlocks(cellCount);
         if (codeBits > MAX_CODE_BITS) {
             buckets[0] = NEEDS_SEARCH;
         } else {
-            writeBuckets(cells);
+            writeBuckets(cellCount);
         }
     }
 
     /** Returns the memory used by buckets and blocks. */
-    static long bytes(long points, long nodes) {
-        return Footprint.array(bucketCount(points, nodes), Integer.BYTES)
-                + Footprint.array(blockCount(points), Integer.BYTES);
+    static long bytes(long pointCount, long nodeCount) {
+        return Footprint.array(bucketCount(pointCount, nodeCount), Integer.BYTES)
+                + Footprint.array(blockCount(pointCount), Integer.BYTES);
     }
 
-    private static int bucketCount(long points, long nodes) {
-        return codeBits(nodes) > MAX_CODE_BITS ? 1 : (int) Math.max(1, points * 21 / 4);
+    private static int bucketCount(long pointCount, long nodeCount) {
+        return codeBits(nodeCount) > MAX_CODE_BITS ? 1 : (int) Math.max(1, pointCount * 21 / 4);
     }
 
-    private static int blockCount(long points) {
-        return (int) Math.max(1, points / 6) + 1;
+    private static int blockCount(long pointCount) {
+        return (int) Math.max(1, pointCount / 6) + 1;
     }
 
     /** Returns a code width at which the all-ones value is not used by any node. */
-    private static int codeBits(long nodes) {
-        return Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, nodes));
+    private static int codeBits(long nodeCount) {
+        return Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, nodeCount));
     }
 
     /** Returns the code of a position's owner. */
@@ -163,8 +168,8 @@ final class ArcIndex {
         return ((int) ((upper * buckets.length) >>> (2 * codeBits)) & cutMask) | 1;
     }
 
-    private void writeBlocks(int cells) {
-        for (int cell = 1; cell < cells; cell++) {
+    private void writeBlocks(int cellCount) {
+        for (int cell = 1; cell < cellCount; cell++) {
             blocks[block(upperBits(starts[cell])) + 1] = cell;
         }
         for (int block = 1; block < blocks.length; block++) {
@@ -172,9 +177,9 @@ final class ArcIndex {
         }
     }
 
-    private void writeBuckets(int cells) {
+    private void writeBuckets(int cellCount) {
         int next = 0;
-        for (int cell = 1; cell < cells; cell++) {
+        for (int cell = 1; cell < cellCount; cell++) {
             if (owners[cell] != owners[cell - 1]) {
                 long upper = upperBits(starts[cell]);
                 int bucket = bucket(upper);
@@ -185,6 +190,6 @@ final class ArcIndex {
                 next = bucket + 1;
             }
         }
-        Arrays.fill(buckets, next, buckets.length, singleOwnerBucket(owners[cells - 1]));
+        Arrays.fill(buckets, next, buckets.length, singleOwnerBucket(owners[cellCount - 1]));
     }
 }

@@ -37,7 +37,7 @@ public record BucketJumpRule(PositionHash keyHash, int buckets) implements Place
      * @throws IllegalArgumentException if the space is larger than 2^64 or the number of buckets is out of range
      */
     public BucketJumpRule {
-        RendezvousRule.requireNarrow("jump", keyHash.space());
+        RendezvousRule.requireFitsInLong("jump", keyHash.space());
         if (buckets < 1 || buckets > MAX_BUCKETS) {
             throw new IllegalArgumentException(
                     "buckets of jump must be from 1 to " + MAX_BUCKETS + " (was " + buckets + ")");
@@ -67,38 +67,38 @@ public record BucketJumpRule(PositionHash keyHash, int buckets) implements Place
      */
     @Override
     public Footprint footprint(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        assignOwners(members);
-        return footprint(members);
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        assignOwners(activeNodes);
+        return footprint(activeNodes);
     }
 
-    private Footprint footprint(ActiveNodes members) {
+    private Footprint footprint(ActiveNodes activeNodes) {
         return new Footprint(
-                buckets, Footprint.array(buckets, Integer.BYTES) + RendezvousScores.bytes(members.count()));
+                buckets, Footprint.array(buckets, Integer.BYTES) + RendezvousScores.bytes(activeNodes.count()));
     }
 
     @Override
     public Placement place(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        BucketOwnership ownership = new BucketOwnership(keyHash.space(), members, assignOwners(members));
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        BucketOwnership ownership = new BucketOwnership(keyHash.space(), activeNodes, assignOwners(activeNodes));
         LookupTracer tracer = new LookupTracer("the node of its bucket among " + buckets, ownership::candidates);
-        return new PositionPlacement(topology, keyHash, ownership, footprint(members), tracer);
+        return new PositionPlacement(topology, keyHash, ownership, footprint(activeNodes), tracer);
     }
 
     /** Returns the owner's node index for each bucket, or the node count for a hole. */
-    private int[] assignOwners(ActiveNodes members) {
+    private int[] assignOwners(ActiveNodes activeNodes) {
         int[] owners = new int[buckets];
-        Arrays.fill(owners, members.count());
-        for (int index = 0; index < members.count(); index++) {
-            Node node = members.node(index);
+        Arrays.fill(owners, activeNodes.count());
+        for (int index = 0; index < activeNodes.count(); index++) {
+            Node node = activeNodes.node(index);
             for (Position point : node.points()) {
                 int bucket = toBucket(node, point);
-                if (owners[bucket] < members.count()) {
+                if (owners[bucket] < activeNodes.count()) {
                     throw new RefusedNodeException(
                             node,
                             RefusedNodeException.POINTS,
                             "a bucket must have one owner (bucket " + bucket + " was given to nodes "
-                                    + members.node(owners[bucket]).quotedId() + " and " + node.quotedId()
+                                    + activeNodes.node(owners[bucket]).quotedId() + " and " + node.quotedId()
                                     + "): remove it from one of them; nothing was built");
                 }
                 owners[bucket] = index;

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  */
 public final class BucketOwnership implements ExpectedOwnership {
 
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final RendezvousOwnership holes;
     private final int[] owners;
 
-    BucketOwnership(Space space, ActiveNodes members, int[] owners) {
-        this.members = members;
-        this.holes = new RendezvousOwnership(space, members);
+    BucketOwnership(Space space, ActiveNodes activeNodes, int[] owners) {
+        this.activeNodes = activeNodes;
+        this.holes = new RendezvousOwnership(space, activeNodes);
         this.owners = owners;
     }
 
@@ -37,7 +37,7 @@ public final class BucketOwnership implements ExpectedOwnership {
 
     /** Counts each node's buckets, starting at bucket {@code first}. The last element counts the holes. O(buckets). */
     public long[] counts(int first) {
-        long[] counts = new long[members.count() + 1];
+        long[] counts = new long[activeNodes.count() + 1];
         IntStream.range(first, owners.length).forEach(bucket -> counts[owners[bucket]]++);
         return counts;
     }
@@ -54,13 +54,13 @@ public final class BucketOwnership implements ExpectedOwnership {
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 
     @Override
     public List<Share> shares() {
         long[] counts = counts(0);
-        Share inHoles = Share.of(counts[members.count()], buckets());
+        Share inHoles = Share.of(counts[activeNodes.count()], buckets());
         List<Share> holeShares = holes.shares();
         return IntStream.range(0, holeShares.size())
                 .mapToObj(node -> Share.of(counts[node], buckets()).plus(inHoles.times(holeShares.get(node))))
@@ -70,13 +70,13 @@ public final class BucketOwnership implements ExpectedOwnership {
     @Override
     public Node ownerAt(long position) {
         int owner = owners[JumpHash.bucket(position, owners.length)];
-        return owner < members.count() ? members.node(owner) : holes.ownerAt(position);
+        return owner < activeNodes.count() ? activeNodes.node(owner) : holes.ownerAt(position);
     }
 
     @Override
     public PreferenceList ownersAt(long position, int copies) {
         int owner = owners[JumpHash.bucket(position, owners.length)];
-        return owner < members.count()
+        return owner < activeNodes.count()
                 ? holes.ownersStartingWith(owner, position, copies)
                 : holes.ownersAt(position, copies);
     }
@@ -84,10 +84,10 @@ public final class BucketOwnership implements ExpectedOwnership {
     /** Returns the candidates for an explanation: the bucket's owner, then all nodes in rendezvous order. */
     Stream<LookupTracer.Candidate> candidates(Position position) {
         int bucket = JumpHash.bucket(position.low(), owners.length);
-        return owners[bucket] < members.count()
+        return owners[bucket] < activeNodes.count()
                 ? Stream.concat(
-                        Stream.of(new LookupTracer.Candidate(members.node(owners[bucket]), "bucket " + bucket)),
-                        LookupTracer.rendezvousCandidates(members, position.low(), ""))
-                : LookupTracer.rendezvousCandidates(members, position.low(), "bucket " + bucket + ", a hole, ");
+                        Stream.of(new LookupTracer.Candidate(activeNodes.node(owners[bucket]), "bucket " + bucket)),
+                        LookupTracer.rendezvousCandidates(activeNodes, position.low(), ""))
+                : LookupTracer.rendezvousCandidates(activeNodes, position.low(), "bucket " + bucket + ", a hole, ");
     }
 }

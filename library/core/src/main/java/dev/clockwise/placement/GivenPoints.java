@@ -43,8 +43,8 @@ record GivenPoints(Space space) implements PointRule {
                     node,
                     RefusedNodeException.POINTS,
                     "node " + node.quotedId()
-                            + " has no points, but this ring requires explicit points: give it points, or weight"
-                            + " 0; nothing was built");
+                            + " has no points, but this ring requires explicit points: add points, or set its"
+                            + " weight to 0; nothing was built");
         }
         Position highest = given.get(given.size() - 1);
         if (!space.contains(highest)) {

@@ -37,7 +37,10 @@ public record JumpRanking() implements Ranking {
         return new JumpRanker(nodeCount);
     }
 
-    /** Also serves as a {@link NodeOrder} whose starting cell is the owner's index. */
+    /**
+     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, it takes the owner's index
+     * as the starting cell.
+     */
     private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
         @Override
         public int numberAt(int first, int step) {

@@ -30,7 +30,7 @@ public record JumpRule(PositionHash keyHash) implements PlacementRule {
      * @throws IllegalArgumentException if it is larger than 2^64
      */
     public JumpRule {
-        RendezvousRule.requireNarrow("jump", keyHash.space());
+        RendezvousRule.requireFitsInLong("jump", keyHash.space());
     }
 
     @Override

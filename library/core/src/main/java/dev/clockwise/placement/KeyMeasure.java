@@ -47,7 +47,7 @@ public final class KeyMeasure {
         return extraValues;
     }
 
-    /** Returns a new, empty tally. */
+    /** Returns a new, empty accumulator of positions. */
     public Tally tally() {
         return new Tally();
     }

@@ -25,7 +25,7 @@ public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements Plac
      * @throws IllegalArgumentException if it is larger than 2^64
      */
     public KeyedRule {
-        RendezvousRule.requireNarrow("a ranking", scoreHash.space());
+        RendezvousRule.requireFitsInLong("a ranking", scoreHash.space());
     }
 
     @Override

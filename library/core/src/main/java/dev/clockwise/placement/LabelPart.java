@@ -91,14 +91,14 @@ final class LabelPart {
         /** Returns advice for a node that lacks a value for this placeholder. */
         String remedy() {
             return switch (this) {
-                case NAME -> "give it the attribute name";
-                case UNIX -> "give it the attribute server, the path of a Unix socket such as /run/cache.sock";
-                case SERVER_PORT -> "give it the attribute server, with a port, as in 10.0.0.1:11211";
+                case NAME -> "set the node's name attribute";
+                case UNIX -> "set the node's server attribute to the path of a Unix socket, such as /run/cache.sock";
+                case SERVER_PORT -> "set the node's server attribute to a host and port, as in 10.0.0.1:11211";
                 case SOCKET, BARE_SOCKET, HOST, SHORT_HOST, SHORT_IP, PORT ->
-                    "give it the attribute " + ServerName.SOCKET
-                            + " in the format of Java's InetSocketAddress.toString(), as in"
+                    "set the node's " + ServerName.SOCKET
+                            + " attribute in the format of Java's InetSocketAddress.toString(), as in"
                             + " cache1.example.com/10.0.0.1:11211";
-                default -> "give it the attribute server, as in 10.0.0.1:11211";
+                default -> "set the node's server attribute, as in 10.0.0.1:11211";
             };
         }
     }

@@ -49,9 +49,9 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
     }
 
     /** Returns a copy that uses the key hash's space and signedness. */
-    LabeledPoints inSpaceOf(PositionHash keys) {
-        PositionHash adjusted = PositionHash.of(hash.function(), hash.cut(), keys.space());
-        return new LabeledPoints(adjusted.withSigned(keys.isSigned()), perLabel, label, points, count);
+    LabeledPoints inSpaceOf(PositionHash keyHash) {
+        PositionHash adjusted = PositionHash.of(hash.function(), hash.cut(), keyHash.space());
+        return new LabeledPoints(adjusted.withSigned(keyHash.isSigned()), perLabel, label, points, count);
     }
 
     /** Returns the text used in fingerprints. The default count is omitted to keep existing fingerprints stable. */
@@ -70,12 +70,12 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
     }
 
     private final class LabelPointGenerator implements Maker {
-        private final LabelTemplate.Speller speller;
+        private final LabelTemplate.Speller formatter;
         private final PointCount.Totals totals;
         private final Map<BigDecimal, Long> counts = new HashMap<>();
 
-        LabelPointGenerator(LabelTemplate.Speller speller, PointCount.Totals totals) {
-            this.speller = speller;
+        LabelPointGenerator(LabelTemplate.Speller formatter, PointCount.Totals totals) {
+            this.formatter = formatter;
             this.totals = totals;
         }
 
@@ -83,7 +83,7 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
         public long count(Node node) {
             long points = counts.computeIfAbsent(node.weight(), weight -> count.of(totals, weight));
             if (label.canRejectNode()) {
-                LabelWriter unused = speller.writer(node, 1); // throws if the node lacks a required attribute
+                LabelWriter unused = formatter.writer(node, 1); // throws if the node lacks a required attribute
             }
             if (points > perLabel && !label.isNumbered()) {
                 throw new RefusedNodeException(
@@ -98,7 +98,7 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
 
         @Override
         public void make(Node node, int points, Consumer<Position> consumer) {
-            LabelWriter writer = speller.writer(node, LABEL_BATCH_SIZE);
+            LabelWriter writer = formatter.writer(node, LABEL_BATCH_SIZE);
             int labels = (points + perLabel - 1) / perLabel;
             int[] lengths = new int[LABEL_BATCH_SIZE];
             for (int from = 0; from < labels; from += LABEL_BATCH_SIZE) {
@@ -117,7 +117,7 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
 
         @Override
         public String name(Node node, int index) {
-            String text = speller.display(node, index / perLabel);
+            String text = formatter.display(node, index / perLabel);
             return perLabel == 1 ? text : text + " cut " + index % perLabel;
         }
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LookupTracer(String description, Function<Position, Stream<LookupTracer.Candidate>> candidates) {
 
-    /** A step that has no verdict yet. */
+    /** A node that the lookup considers, before it is marked as chosen or skipped. */
     record Candidate(@Nullable Position position, Node node, String name, List<String> beaten) {
         Candidate(Node node, String name) {
             this(null, node, name, List.of());
@@ -62,26 +62,26 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
     }
 
     /** Creates a tracer for a ring. It recompiles the ring, because a compiled ring does not retain point names. */
-    static LookupTracer ofRing(RingRule rule, Topology topology, ActiveNodes members) {
+    static LookupTracer ofRing(RingRule rule, Topology topology, ActiveNodes activeNodes) {
         return new LookupTracer(rule.boundary().words(), position -> {
-            RingPoints points = new RingPoints(rule, topology, members);
+            RingPoints points = new RingPoints(rule, topology, activeNodes);
             int[] ranks =
-                    points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), members);
+                    points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), activeNodes);
             Stream<Candidate> candidates = IntStream.of(ranks).mapToObj(rank -> {
                 boolean wins = rank == 0 || !points.position(rank - 1).equals(points.position(rank));
                 List<String> beaten = IntStream.range(rank + 1, wins ? points.endOfTie(rank) : rank)
                         .mapToObj(points::name)
                         .toList();
                 return new Candidate(
-                        points.position(rank), members.node(points.owner(rank)), points.name(rank), beaten);
+                        points.position(rank), activeNodes.node(points.owner(rank)), points.name(rank), beaten);
             });
             return Stream.concat(
-                    candidates, unvisited(members, IntStream.of(ranks).map(points::owner), "without a point"));
+                    candidates, unvisited(activeNodes, IntStream.of(ranks).map(points::owner), "without a point"));
         });
     }
 
-    private static int[] ranksFrom(Position position, ArcCompiler compiler, ActiveNodes members) {
-        RingArcs arcs = compiler.compile(members);
+    private static int[] ranksFrom(Position position, ArcCompiler compiler, ActiveNodes activeNodes) {
+        RingArcs arcs = compiler.compile(activeNodes);
         int cell = arcs.cellAt(position);
         IntUnaryOperator rankAt = step -> compiler.point(arcs.entryAt(cell, step));
         // The wrapping arc spans two consecutive cells; report its point only once.
@@ -92,7 +92,7 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
     }
 
     /** Creates a tracer that follows a lookup table until every node with an entry has been visited. */
-    static LookupTracer ofTable(Residues table, ActiveNodes members, int entries) {
+    static LookupTracer ofTable(Residues table, ActiveNodes activeNodes, int entries) {
         return new LookupTracer("the node of its entry, which is its position modulo " + entries, position -> {
             int cell = table.cellAt(position);
             BitSet visited = new BitSet();
@@ -104,16 +104,16 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
             long first = position.remainder(entries);
             Stream<Candidate> candidates = IntStream.range(0, steps)
                     .mapToObj(step -> new Candidate(
-                            members.node(table.numberAt(cell, step)), "entry " + (first + step) % entries));
-            return Stream.concat(candidates, unvisited(members, visited.stream(), "without an entry"));
+                            activeNodes.node(table.numberAt(cell, step)), "entry " + (first + step) % entries));
+            return Stream.concat(candidates, unvisited(activeNodes, visited.stream(), "without an entry"));
         });
     }
 
-    private static Stream<Candidate> unvisited(ActiveNodes members, IntStream visited, String name) {
+    private static Stream<Candidate> unvisited(ActiveNodes activeNodes, IntStream visited, String name) {
         BitSet others = new BitSet();
-        others.set(0, members.count());
+        others.set(0, activeNodes.count());
         visited.forEach(others::clear);
-        return others.stream().mapToObj(index -> new Candidate(members.node(index), name));
+        return others.stream().mapToObj(index -> new Candidate(activeNodes.node(index), name));
     }
 
     static LookupTracer ofModulo(Residues runs) {
@@ -129,25 +129,25 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
      * Creates a tracer that lists a slot's owner and then the ranking. {@code reason} explains an owner that does not
      * rank first.
      */
-    static LookupTracer ofSlots(Arcs slots, ActiveNodes members, int shift, String reason) {
+    static LookupTracer ofSlots(Arcs slots, ActiveNodes activeNodes, int shift, String reason) {
         return new LookupTracer("the node of its slot", position -> {
             long slot = position.low() >>> shift;
             String name = "slot " + slot + ", ";
             int owner = slots.ownerNumber(slots.cellAt(position));
-            Stream<Candidate> draws = rendezvousCandidates(members, slot, name);
-            return new RendezvousScores(members).first(slot) == owner
+            Stream<Candidate> draws = rendezvousCandidates(activeNodes, slot, name);
+            return new RendezvousScores(activeNodes).bestNode(slot) == owner
                     ? draws
-                    : Stream.concat(Stream.of(new Candidate(members.node(owner), name + reason)), draws);
+                    : Stream.concat(Stream.of(new Candidate(activeNodes.node(owner), name + reason)), draws);
         });
     }
 
     /** Returns all nodes in rendezvous order for an input. */
-    static Stream<Candidate> rendezvousCandidates(ActiveNodes members, long input, String prefix) {
-        RendezvousScores scores = new RendezvousScores(members);
+    static Stream<Candidate> rendezvousCandidates(ActiveNodes activeNodes, long input, String prefix) {
+        RendezvousScores scores = new RendezvousScores(activeNodes);
         RendezvousScores.RankOrder ranking = scores.ranking(input);
-        return IntStream.range(0, members.count())
+        return IntStream.range(0, activeNodes.count())
                 .mapToObj(rank -> new Candidate(
-                        members.node(ranking.nodeAt(rank)),
+                        activeNodes.node(ranking.nodeAt(rank)),
                         String.format(
                                 Locale.ROOT,
                                 "%srank %d, draw 0x%016x",

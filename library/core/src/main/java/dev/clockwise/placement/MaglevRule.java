@@ -104,11 +104,11 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        ActiveNodes members = new ActiveNodes(topology);
-        Residues residues = members.count() < 2
-                ? ResidueRuns.singleOwner(keyHash.space(), members)
-                : new ResidueTable(keyHash.space(), members, MaglevTable.of(members.active(), table));
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        Residues residues = activeNodes.count() < 2
+                ? ResidueRuns.singleOwner(keyHash.space(), activeNodes)
+                : new ResidueTable(keyHash.space(), activeNodes, MaglevTable.of(activeNodes.active(), table));
         return new PositionPlacement(
-                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, members, table));
+                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, activeNodes, table));
     }
 }

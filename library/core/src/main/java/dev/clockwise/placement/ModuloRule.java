@@ -44,8 +44,8 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
 
     @Override
     public Placement place(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        ResidueRuns residues = new ResidueRuns(keyHash.space(), members, firstResidues(members.active()));
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        ResidueRuns residues = new ResidueRuns(keyHash.space(), activeNodes, firstResidues(activeNodes.active()));
         return new PositionPlacement(topology, keyHash, residues, footprint(topology), LookupTracer.ofModulo(residues));
     }
 

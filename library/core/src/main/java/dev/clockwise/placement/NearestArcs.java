@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes a ring's cells for {@link Boundary#NEAREST}, where each cell extends halfway to the neighboring points.
- * O(points).
+ * Computes a ring's cells (ranges of positions with one owner) for {@link Boundary#NEAREST}. Each cell extends halfway
+ * to the neighboring points. O(points).
  */
 final class NearestArcs {
 

@@ -19,12 +19,12 @@ final class PositionPlacement implements Placement {
     private final Ownership ownership;
     private final Footprint footprint;
     private final LookupTracer tracer;
-    private final @Nullable PrecomputedLists lists;
+    private final @Nullable PrecomputedLists precomputedLists;
 
     /** The ownership cast to {@link Partition}, or null if it is not one. */
     private final @Nullable Partition partition;
 
-    private final boolean narrow;
+    private final boolean fitsInLong;
     /** The size of the space, or 0 if it is 2^64 or more. */
     private final long modulus;
 
@@ -39,17 +39,17 @@ final class PositionPlacement implements Placement {
             Ownership ownership,
             Footprint footprint,
             LookupTracer tracer,
-            @Nullable PrecomputedLists lists) {
+            @Nullable PrecomputedLists precomputedLists) {
         this.topology = topology;
         this.keyHash = keyHash;
         this.ownership = ownership;
         this.footprint = footprint;
         this.tracer = tracer;
-        this.lists = lists;
-        this.partition = ownership instanceof Partition cells ? cells : null;
+        this.precomputedLists = precomputedLists;
+        this.partition = ownership instanceof Partition ownerPartition ? ownerPartition : null;
         Space space = keyHash.space();
-        this.narrow = space.isNarrow();
-        this.modulus = narrow ? space.size().longValue() : 0;
+        this.fitsInLong = space.isNarrow();
+        this.modulus = fitsInLong ? space.size().longValue() : 0;
     }
 
     @Override
@@ -69,12 +69,14 @@ final class PositionPlacement implements Placement {
 
     @Override
     public Footprint footprint() {
-        return lists == null ? footprint : new Footprint(footprint.points(), footprint.bytes() + lists.bytes());
+        return precomputedLists == null
+                ? footprint
+                : new Footprint(footprint.points(), footprint.bytes() + precomputedLists.bytes());
     }
 
     @Override
     public Node owner(byte[] bytes, int offset, int length) {
-        return narrow
+        return fitsInLong
                 ? ownership.ownerAt(keyHash.positionAsLong(bytes, offset, length))
                 : ownership.ownerAt(keyHash.position(bytes, offset, length));
     }
@@ -91,18 +93,18 @@ final class PositionPlacement implements Placement {
 
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
-        if (partition != null && lists != null && lists.covers(copies)) {
-            return lists.list(cellOf(partition, bytes, offset, length), copies);
+        if (partition != null && precomputedLists != null && precomputedLists.covers(copies)) {
+            return precomputedLists.list(cellOf(partition, bytes, offset, length), copies);
         }
-        return narrow
+        return fitsInLong
                 ? ownership.ownersAt(keyHash.positionAsLong(bytes, offset, length), copies)
                 : ownership.ownersAt(keyHash.position(bytes, offset, length), copies);
     }
 
     @Override
     public PreferenceList ownersAt(Position position, int copies) {
-        if (partition != null && lists != null && lists.covers(copies)) {
-            return lists.list(partition.cellAt(wrapIntoSpace(position)), copies);
+        if (partition != null && precomputedLists != null && precomputedLists.covers(copies)) {
+            return precomputedLists.list(partition.cellAt(wrapIntoSpace(position)), copies);
         }
         return ownership.ownersAt(wrapIntoSpace(position), copies);
     }
@@ -115,10 +117,10 @@ final class PositionPlacement implements Placement {
         return writeList(partition, cellOf(partition, bytes, offset, length), result);
     }
 
-    private int cellOf(Partition cells, byte[] bytes, int offset, int length) {
-        return narrow
-                ? cells.cellAt(keyHash.positionAsLong(bytes, offset, length))
-                : cells.cellAt(keyHash.position(bytes, offset, length));
+    private int cellOf(Partition ownerPartition, byte[] bytes, int offset, int length) {
+        return fitsInLong
+                ? ownerPartition.cellAt(keyHash.positionAsLong(bytes, offset, length))
+                : ownerPartition.cellAt(keyHash.position(bytes, offset, length));
     }
 
     @Override
@@ -132,8 +134,10 @@ final class PositionPlacement implements Placement {
                 result);
     }
 
-    private int writeList(Partition cells, int cell, Node[] result) {
-        return lists != null && lists.covers(result.length) ? lists.read(cell, result) : cells.owners(cell, result);
+    private int writeList(Partition ownerPartition, int cell, Node[] result) {
+        return precomputedLists != null && precomputedLists.covers(result.length)
+                ? precomputedLists.read(cell, result)
+                : ownerPartition.owners(cell, result);
     }
 
     @Override
@@ -147,7 +151,7 @@ final class PositionPlacement implements Placement {
     @Override
     public Placement changedTo(Topology changed) {
         Placement next = Placement.super.changedTo(changed);
-        return lists == null ? next : next.withLists(lists.copies());
+        return precomputedLists == null ? next : next.withLists(precomputedLists.copies());
     }
 
     @Override
@@ -173,6 +177,6 @@ final class PositionPlacement implements Placement {
 
     @Override
     public String toString() {
-        return topology + (lists == null ? "" : ", lists of " + lists.copies() + " kept");
+        return topology + (precomputedLists == null ? "" : ", lists of " + precomputedLists.copies() + " kept");
     }
 }

@@ -16,7 +16,7 @@ final class PrecomputedLists {
 
     private final int listSize;
 
-    /** 1, or 2 if there are more than 65,535 nodes. */
+    /** The number of chars per node index: 1, or 2 if there are more than 65,535 nodes. */
     private final int charsPerIndex;
 
     /** The node indexes of all lists, concatenated. */

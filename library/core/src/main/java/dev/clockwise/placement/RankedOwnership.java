@@ -21,7 +21,7 @@ public final class RankedOwnership implements ExpectedOwnership {
     private static final byte[] NO_KEY = new byte[0];
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final Ranking ranking;
     private final Ranking.@Nullable Ranker ranker;
     /** Maps a node's index in list order to its index in id order. */
@@ -31,15 +31,15 @@ public final class RankedOwnership implements ExpectedOwnership {
     private final List<Node> listed;
     private final boolean needsWholeKey;
 
-    RankedOwnership(Space space, ActiveNodes members, List<Node> listed, Ranking ranking, boolean needsWholeKey) {
+    RankedOwnership(Space space, ActiveNodes activeNodes, List<Node> listed, Ranking ranking, boolean needsWholeKey) {
         this.space = space;
         this.needsWholeKey = needsWholeKey;
-        this.members = members;
+        this.activeNodes = activeNodes;
         this.ranking = ranking;
         this.listed = listed;
         this.ranker = listed.size() < 2 ? null : ranking.ranker(listed);
-        nodeIndexes = members.indexesOf(listed);
-        weights = members.active().stream()
+        nodeIndexes = activeNodes.indexesOf(listed);
+        weights = activeNodes.active().stream()
                 .map(node -> ranking.weight(node)
                         .movePointRight(Node.MAX_WEIGHT_DECIMALS)
                         .toBigIntegerExact())
@@ -79,25 +79,25 @@ public final class RankedOwnership implements ExpectedOwnership {
     }
 
     PreferenceList preferenceList(long position, byte[] key, int offset, int length, int copies) {
-        int count = members.count();
+        int count = activeNodes.count();
         if (ranker instanceof NodeOrder order) {
             NodeOrder byIds = (first, step) -> nodeIndexes[order.numberAt(first, step)];
-            return members.preferenceList(byIds, ranker.first(position), count, copies);
+            return activeNodes.preferenceList(byIds, ranker.first(position), count, copies);
         }
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
-        return members.preferenceList((cell, step) -> ranked[step], 0, ranked.length, copies);
+        return activeNodes.preferenceList((cell, step) -> ranked[step], 0, ranked.length, copies);
     }
 
     /** Returns the ranked nodes as candidates for an explanation. */
     Stream<LookupTracer.Candidate> candidates(long position, byte[] key) {
-        int[] ranked = rank(position, key, 0, key.length, members.count());
+        int[] ranked = rank(position, key, 0, key.length, activeNodes.count());
         return IntStream.range(0, ranked.length)
-                .mapToObj(i -> new LookupTracer.Candidate(members.node(ranked[i]), "rank " + (i + 1)));
+                .mapToObj(i -> new LookupTracer.Candidate(activeNodes.node(ranked[i]), "rank " + (i + 1)));
     }
 
     /** Returns the owner of a key under a {@link KeyedRule}. */
     Node owner(byte[] key, int offset, int length) {
-        return members.node(members.count() == 0 ? 0 : rank(0, key, offset, length, 1)[0]);
+        return activeNodes.node(activeNodes.count() == 0 ? 0 : rank(0, key, offset, length, 1)[0]);
     }
 
     private void requirePositions() {
@@ -118,7 +118,7 @@ public final class RankedOwnership implements ExpectedOwnership {
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class RankedOwnership implements ExpectedOwnership {
     @Override
     public Node ownerAt(long position) {
         requirePositions();
-        return members.node(ranker == null ? 0 : nodeIndexes[ranker.first(position)]);
+        return activeNodes.node(ranker == null ? 0 : nodeIndexes[ranker.first(position)]);
     }
 
     @Override

@@ -23,7 +23,7 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
      * @throws IllegalArgumentException if it is larger than 2^64
      */
     public RankedRule {
-        RendezvousRule.requireNarrow("a ranking", keyHash.space());
+        RendezvousRule.requireFitsInLong("a ranking", keyHash.space());
     }
 
     @Override
@@ -47,9 +47,9 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
 
     @Override
     public Placement place(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
+        ActiveNodes activeNodes = new ActiveNodes(topology);
         RankedOwnership ownership =
-                new RankedOwnership(keyHash.space(), members, Listing.active(topology), ranking, false);
+                new RankedOwnership(keyHash.space(), activeNodes, Listing.active(topology), ranking, false);
         LookupTracer tracer = new LookupTracer(
                 "the node that ranks first for it", position -> ownership.candidates(position.low(), new byte[0]));
         return new PositionPlacement(topology, keyHash, ownership, footprint(topology), tracer);

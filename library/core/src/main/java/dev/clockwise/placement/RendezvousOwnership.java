@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
 public final class RendezvousOwnership implements ExpectedOwnership {
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final RendezvousScores scores;
 
-    RendezvousOwnership(Space space, ActiveNodes members) {
+    RendezvousOwnership(Space space, ActiveNodes activeNodes) {
         this.space = space;
-        this.members = members;
-        this.scores = new RendezvousScores(members);
+        this.activeNodes = activeNodes;
+        this.scores = new RendezvousScores(activeNodes);
     }
 
     @Override
@@ -38,19 +38,19 @@ public final class RendezvousOwnership implements ExpectedOwnership {
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 
     @Override
     public List<Share> shares() {
         BigInteger sum = sumOfWeights();
-        return IntStream.range(0, members.count())
+        return IntStream.range(0, activeNodes.count())
                 .mapToObj(node -> Share.of(weight(node), sum))
                 .toList();
     }
 
     private BigInteger sumOfWeights() {
-        return IntStream.range(0, members.count()).mapToObj(this::weight).reduce(BigInteger.ZERO, BigInteger::add);
+        return IntStream.range(0, activeNodes.count()).mapToObj(this::weight).reduce(BigInteger.ZERO, BigInteger::add);
     }
 
     /** Returns the weight of the node at an index of {@link #nodes()}, in units of 10^-9. */
@@ -60,7 +60,7 @@ public final class RendezvousOwnership implements ExpectedOwnership {
 
     @Override
     public Node ownerAt(long position) {
-        return members.node(scores.first(position));
+        return activeNodes.node(scores.bestNode(position));
     }
 
     @Override

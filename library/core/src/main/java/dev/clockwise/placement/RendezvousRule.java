@@ -32,10 +32,10 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
      * @throws IllegalArgumentException if it is larger than 2^64
      */
     public RendezvousRule {
-        requireNarrow("rendezvous", keyHash.space());
+        requireFitsInLong("rendezvous", keyHash.space());
     }
 
-    static void requireNarrow(String type, Space space) {
+    static void requireFitsInLong(String type, Space space) {
         if (!space.isNarrow()) {
             throw new IllegalArgumentException("the space of " + type + " must be at most 2^64 (was " + space
                     + "): use fewer bytes of the digest");
@@ -60,11 +60,11 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
     @Override
     public Placement place(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        RendezvousOwnership ownership = new RendezvousOwnership(keyHash.space(), members);
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        RendezvousOwnership ownership = new RendezvousOwnership(keyHash.space(), activeNodes);
         LookupTracer tracer = new LookupTracer(
                 "the node with the best draw for it",
-                position -> LookupTracer.rendezvousCandidates(members, position.low(), ""));
+                position -> LookupTracer.rendezvousCandidates(activeNodes, position.low(), ""));
         return new PositionPlacement(topology, keyHash, ownership, footprint(topology), tracer);
     }
 

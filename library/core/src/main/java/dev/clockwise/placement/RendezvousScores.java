@@ -31,16 +31,16 @@ final class RendezvousScores {
     private static final ThreadLocal<int[]> SELECTION_BUFFER =
             ThreadLocal.withInitial(() -> new int[Topology.MAX_REPLICAS]);
 
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final long[] seeds;
     /** Weights in units of 10^-9; at most 10^18. */
     private final long[] weights;
 
     private final boolean equalWeights;
 
-    RendezvousScores(ActiveNodes members) {
-        this.members = members;
-        List<Node> nodes = members.active();
+    RendezvousScores(ActiveNodes activeNodes) {
+        this.activeNodes = activeNodes;
+        List<Node> nodes = activeNodes.active();
         seeds = new long[nodes.size()];
         weights = new long[nodes.size()];
         boolean allEqual = true;
@@ -69,11 +69,11 @@ final class RendezvousScores {
     }
 
     /** Returns the index of the best node, or the node count if there are none. O(nodes). */
-    int first(long input) {
-        return equalWeights ? highestDraw(input) : lowestCost(input);
+    int bestNode(long input) {
+        return equalWeights ? nodeWithHighestDraw(input) : nodeWithLowestCost(input);
     }
 
-    private int highestDraw(long input) {
+    private int nodeWithHighestDraw(long input) {
         int best = 0;
         long highest = 0; // unsigned; on equal draws the lower index wins
         for (int i = 0; i < seeds.length; i++) {
@@ -86,12 +86,12 @@ final class RendezvousScores {
         return best;
     }
 
-    private int lowestCost(long input) {
+    private int nodeWithLowestCost(long input) {
         int best = 0;
         long bestDraw = draw(input, 0);
         for (int i = 1; i < seeds.length; i++) {
             long draw = draw(input, i);
-            if (isBefore(draw, i, bestDraw, best)) {
+            if (ranksBefore(draw, i, bestDraw, best)) {
                 best = i;
                 bestDraw = draw;
             }
@@ -100,11 +100,11 @@ final class RendezvousScores {
     }
 
     /** Returns whether {@code node} ranks before {@code other}. */
-    boolean isBefore(long input, int node, int other) {
-        return isBefore(draw(input, node), node, draw(input, other), other);
+    boolean ranksBefore(long input, int node, int other) {
+        return ranksBefore(draw(input, node), node, draw(input, other), other);
     }
 
-    private boolean isBefore(long draw, int node, long otherDraw, int other) {
+    private boolean ranksBefore(long draw, int node, long otherDraw, int other) {
         int order = weights[node] == weights[other] ? 0 : compareCosts(draw, weights[node], otherDraw, weights[other]);
         if (order == 0) {
             order = Long.compareUnsigned(otherDraw, draw);
@@ -119,7 +119,7 @@ final class RendezvousScores {
         long nextDraw = 0;
         for (int i = 0; i < seeds.length; i++) {
             long draw = draw(input, i);
-            if ((next < 0 || isBefore(draw, i, nextDraw, next)) && isBefore(nodeDraw, node, draw, i)) {
+            if ((next < 0 || ranksBefore(draw, i, nextDraw, next)) && ranksBefore(nodeDraw, node, draw, i)) {
                 next = i;
                 nextDraw = draw;
             }
@@ -128,12 +128,12 @@ final class RendezvousScores {
     }
 
     /** Returns the best node other than {@code node}. Requires at least two nodes. O(nodes). */
-    int firstWithout(long input, int node) {
+    int bestNodeExcept(long input, int node) {
         int best = node == 0 ? 1 : 0;
         long bestDraw = draw(input, best);
         for (int i = best + 1; i < seeds.length; i++) {
             long draw = draw(input, i);
-            if (i != node && isBefore(draw, i, bestDraw, best)) {
+            if (i != node && ranksBefore(draw, i, bestDraw, best)) {
                 best = i;
                 bestDraw = draw;
             }
@@ -168,24 +168,24 @@ final class RendezvousScores {
     /** Returns the preference list for an input. O(nodes + copies log nodes) if there are many zones. */
     PreferenceList preferenceList(long input, int copies) {
         return isShort(copies)
-                ? preferenceList(first(input), input, copies)
-                : members.preferenceList(ranking(input), 0, members.count(), copies);
+                ? preferenceList(bestNode(input), input, copies)
+                : activeNodes.preferenceList(ranking(input), 0, activeNodes.count(), copies);
     }
 
     /** Returns a preference list that starts with {@code owner} and continues in rank order. */
     PreferenceList preferenceList(int owner, long input, int copies) {
         if (isShort(copies)) {
-            Node[] list = new Node[Math.min(copies, members.count())];
-            write(owner, input, list);
+            Node[] list = new Node[Math.min(copies, activeNodes.count())];
+            writePreferenceList(owner, input, list);
             return PreferenceList.of(list, copies);
         }
         RankOrder ranking = ranking(input);
         ranking.promote(owner);
-        return members.preferenceList(ranking, 0, members.count(), copies);
+        return activeNodes.preferenceList(ranking, 0, activeNodes.count(), copies);
     }
 
     private boolean isShort(int copies) {
-        return copies >= 1 && copies <= MAX_SHORT_LIST && members.count() > 0;
+        return copies >= 1 && copies <= MAX_SHORT_LIST && activeNodes.count() > 0;
     }
 
     /**
@@ -193,17 +193,17 @@ final class RendezvousScores {
      *
      * @param result receives the nodes; its length is the number requested, at most {@value Topology#MAX_REPLICAS}
      */
-    int write(int owner, long input, Node[] result) {
-        int size = Math.min(result.length, members.count());
+    int writePreferenceList(int owner, long input, Node[] result) {
+        int size = Math.min(result.length, activeNodes.count());
         int[] indexes = select(owner, input, size);
         for (int i = 0; i < size; i++) {
-            result[i] = members.node(indexes[i]);
+            result[i] = activeNodes.node(indexes[i]);
         }
         return size;
     }
 
     /**
-     * Selects the node indexes of a preference list that starts with {@code owner}. As in {@link ActiveNodes#choose},
+     * Selects the node indexes of a preference list that starts with {@code owner}. As in {@link ActiveNodes#writePreferenceList},
      * each round takes one node from every zone that has any left. O(size × nodes).
      *
      * @param size at most the node count and at most {@value Topology#MAX_REPLICAS}
@@ -214,7 +214,7 @@ final class RendezvousScores {
         list[0] = owner;
         int taken = 1;
         for (int round = 1, start = 0; taken < size; round++, start = taken) {
-            int end = Math.min(size, start + members.countZonesWithAtLeast(round));
+            int end = Math.min(size, start + activeNodes.countZonesWithAtLeast(round));
             for (; taken < end; taken++) {
                 list[taken] = bestEligible(input, list, start, taken);
             }
@@ -232,7 +232,7 @@ final class RendezvousScores {
         for (int i = best + 1; i < seeds.length; i++) {
             long draw = draw(input, i);
             boolean ranksHigher =
-                    equalWeights ? Long.compareUnsigned(draw, bestDraw) > 0 : isBefore(draw, i, bestDraw, best);
+                    equalWeights ? Long.compareUnsigned(draw, bestDraw) > 0 : ranksBefore(draw, i, bestDraw, best);
             if (ranksHigher && isEligible(i, list, start, taken)) {
                 best = i;
                 bestDraw = draw;
@@ -244,7 +244,7 @@ final class RendezvousScores {
     /** Returns whether the node is not yet in the list and its zone is unused in the current round. */
     private boolean isEligible(int node, int[] list, int start, int taken) {
         for (int i = 0; i < taken; i++) {
-            if (list[i] == node || (i >= start && members.zone(list[i]) == members.zone(node))) {
+            if (list[i] == node || (i >= start && activeNodes.zone(list[i]) == activeNodes.zone(node))) {
                 return false;
             }
         }
@@ -300,10 +300,10 @@ final class RendezvousScores {
             int moving = heap[index];
             while (2 * index + 1 < heapSize) {
                 int child = 2 * index + 1;
-                if (child + 1 < heapSize && isBefore(input, heap[child + 1], heap[child])) {
+                if (child + 1 < heapSize && ranksBefore(input, heap[child + 1], heap[child])) {
                     child++;
                 }
-                if (!isBefore(input, heap[child], moving)) {
+                if (!ranksBefore(input, heap[child], moving)) {
                     break;
                 }
                 heap[index] = heap[child];

@@ -16,22 +16,22 @@ import java.util.List;
 final class ResidueRuns implements Residues {
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     /** The first residue of each cell, followed by the modulus. */
     private final long[] firstResidues;
 
     private final long modulus;
 
-    ResidueRuns(Space space, ActiveNodes members, long[] firstResidues) {
+    ResidueRuns(Space space, ActiveNodes activeNodes, long[] firstResidues) {
         this.space = space;
-        this.members = members;
+        this.activeNodes = activeNodes;
         this.firstResidues = firstResidues;
-        this.modulus = members.count() == 0 ? 1 : firstResidues[firstResidues.length - 1];
+        this.modulus = activeNodes.count() == 0 ? 1 : firstResidues[firstResidues.length - 1];
     }
 
     /** Creates the partition for a topology with at most one active node. */
-    static ResidueRuns singleOwner(Space space, ActiveNodes members) {
-        return new ResidueRuns(space, members, members.count() == 0 ? new long[1] : new long[] {0, 1});
+    static ResidueRuns singleOwner(Space space, ActiveNodes activeNodes) {
+        return new ResidueRuns(space, activeNodes, activeNodes.count() == 0 ? new long[1] : new long[] {0, 1});
     }
 
     @Override
@@ -41,7 +41,7 @@ final class ResidueRuns implements Residues {
 
     @Override
     public long first(int cell) {
-        return members.count() == 0 ? cell : firstResidues[cell];
+        return activeNodes.count() == 0 ? cell : firstResidues[cell];
     }
 
     @Override
@@ -51,13 +51,13 @@ final class ResidueRuns implements Residues {
 
     @Override
     public int cells() {
-        return Math.max(1, members.count());
+        return Math.max(1, activeNodes.count());
     }
 
     @Override
     public int cellAt(long position) {
         long residue = Long.remainderUnsigned(position, modulus);
-        if (modulus == members.count()) {
+        if (modulus == activeNodes.count()) {
             return (int) residue;
         }
         int found = Arrays.binarySearch(firstResidues, residue);
@@ -66,7 +66,7 @@ final class ResidueRuns implements Residues {
 
     @Override
     public Node owner(int cell) {
-        return members.node(cell);
+        return activeNodes.node(cell);
     }
 
     @Override
@@ -76,22 +76,22 @@ final class ResidueRuns implements Residues {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.preferenceList(this, cell, members.count(), copies);
+        return activeNodes.preferenceList(this, cell, activeNodes.count(), copies);
     }
 
     @Override
     public int owners(int cell, Node[] result) {
-        return members.choose(this, cell, members.count(), result);
+        return activeNodes.writePreferenceList(this, cell, activeNodes.count(), result);
     }
 
     @Override
     public int numberAt(int cell, int step) {
         int index = cell + step;
-        return index < members.count() ? index : index - members.count();
+        return index < activeNodes.count() ? index : index - activeNodes.count();
     }
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 }

@@ -20,19 +20,19 @@ final class ResidueTable implements Residues {
     private static final int MAX_16_BIT_NODES = 1 << Character.SIZE;
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final int modulus;
     /** The lower 16 bits of each owner's node index. */
     private final char[] low;
     /** The remaining bits of each index, or null if 16 bits suffice. */
     private final byte @Nullable [] high;
 
-    ResidueTable(Space space, ActiveNodes members, int[] owners) {
+    ResidueTable(Space space, ActiveNodes activeNodes, int[] owners) {
         this.space = space;
-        this.members = members;
+        this.activeNodes = activeNodes;
         this.modulus = owners.length;
         this.low = new char[modulus];
-        this.high = members.count() > MAX_16_BIT_NODES ? new byte[modulus] : null;
+        this.high = activeNodes.count() > MAX_16_BIT_NODES ? new byte[modulus] : null;
         for (int residue = 0; residue < modulus; residue++) {
             low[residue] = (char) owners[residue];
             if (high != null) {
@@ -73,7 +73,7 @@ final class ResidueTable implements Residues {
 
     @Override
     public Node owner(int cell) {
-        return members.node(ownerNumber(cell));
+        return activeNodes.node(ownerNumber(cell));
     }
 
     @Override
@@ -83,12 +83,12 @@ final class ResidueTable implements Residues {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.preferenceList(this, cell, modulus + members.count(), copies);
+        return activeNodes.preferenceList(this, cell, modulus + activeNodes.count(), copies);
     }
 
     @Override
     public int owners(int cell, Node[] result) {
-        return members.choose(this, cell, modulus + members.count(), result);
+        return activeNodes.writePreferenceList(this, cell, modulus + activeNodes.count(), result);
     }
 
     /** Visits the whole table once, starting at the cell, and then every node in id order. */
@@ -103,6 +103,6 @@ final class ResidueTable implements Residues {
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 }

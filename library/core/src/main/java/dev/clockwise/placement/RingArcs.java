@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring compiled for lookup: the sorted start positions of its cells, with their owners.
+ * A ring compiled for lookup: the sorted start positions of its cells (ranges of positions with one owner), with their
+ * owners.
  *
  * <p>The arc that wraps around is split into the last and the first cell. Preference lists are built by walking the
  * cells in ring order. After each cell, the walk visits its <em>losers</em>: points that own nothing because another
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class RingArcs implements Arcs, NodeOrder {
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
 
     /**
      * One entry per cell, followed by one per loser in walk order. A loser has no start position, so its entry stores
@@ -40,27 +41,27 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     RingArcs(
             Space space,
-            ActiveNodes members,
+            ActiveNodes activeNodes,
             Positions starts,
             int[] owners,
             int cellCount,
             int loserCount,
             boolean descending) {
         this.space = space;
-        this.members = members;
+        this.activeNodes = activeNodes;
         this.starts = starts;
         this.owners = owners;
         this.cellCount = cellCount;
         this.loserCount = loserCount;
         this.descending = descending;
         index = space.isNarrow()
-                ? new ArcIndex(space, cellCount, starts.leadingWords(), owners, members.count())
+                ? new ArcIndex(space, cellCount, starts.leadingWords(), owners, activeNodes.count())
                 : null;
     }
 
     /** Creates the ring for a topology with at most one active node. */
-    static RingArcs singleOwner(Space space, ActiveNodes members) {
-        return new RingArcs(space, members, new Positions(space, 1), new int[1], 1, 0, false);
+    static RingArcs singleOwner(Space space, ActiveNodes activeNodes) {
+        return new RingArcs(space, activeNodes, new Positions(space, 1), new int[1], 1, 0, false);
     }
 
     static Footprint footprint(Space space, long points, long nodes) {
@@ -76,7 +77,7 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public Node ownerAt(long position) {
-        return index == null ? owner(cellAt(position)) : members.node(index.ownerAt(position));
+        return index == null ? owner(cellAt(position)) : activeNodes.node(index.ownerAt(position));
     }
 
     @Override
@@ -109,7 +110,7 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 
     @Override
@@ -124,7 +125,7 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public Node owner(int cell) {
-        return members.node(owners[cell]);
+        return activeNodes.node(owners[cell]);
     }
 
     @Override
@@ -134,12 +135,12 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.preferenceList(this, cell, cellCount + loserCount + members.count(), copies);
+        return activeNodes.preferenceList(this, cell, cellCount + loserCount + activeNodes.count(), copies);
     }
 
     @Override
     public int owners(int cell, Node[] result) {
-        return members.choose(this, cell, cellCount + loserCount + members.count(), result);
+        return activeNodes.writePreferenceList(this, cell, cellCount + loserCount + activeNodes.count(), result);
     }
 
     /** Returns the number of points that own nothing because they lost a tie for their position. */

@@ -20,10 +20,10 @@ final class RingPoints {
     /** The number of high bits to radix-sort, which is enough to separate nearly all points. */
     private static final int SORTED_BITS = 2 * DIGIT_BITS;
 
-    private final ActiveNodes members;
-    private final PointRule.Maker maker;
+    private final ActiveNodes activeNodes;
+    private final PointRule.Maker generator;
 
-    /** Positions, and owners below, in generation order: grouped by node. */
+    /** The positions of the points in generation order, grouped by node. {@code owners} uses the same order. */
     private final Positions positions;
 
     private final int[] owners;
@@ -34,30 +34,30 @@ final class RingPoints {
     /** Maps a rank to an index in {@code positions}. */
     private final int[] order;
 
-    private int generated;
+    private int generatedCount;
 
     /** Generates and sorts the points, in linear time if they are uniformly distributed. */
-    RingPoints(RingRule rule, Topology topology, ActiveNodes members) {
-        this.members = members;
-        maker = rule.pointRule().maker(topology);
-        int count = rule.countPoints(maker, members.active());
+    RingPoints(RingRule rule, Topology topology, ActiveNodes activeNodes) {
+        this.activeNodes = activeNodes;
+        generator = rule.pointRule().maker(topology);
+        int count = rule.countPoints(generator, activeNodes.active());
         positions = new Positions(rule.keyHash().space(), count);
         owners = new int[count];
-        nodeOffsets = new int[members.count()];
-        for (int nodeIndex : members.indexesOf(inTieBreakOrder(rule.tie(), topology))) {
-            Node node = members.node(nodeIndex);
-            nodeOffsets[nodeIndex] = generated;
-            maker.make(node, (int) maker.count(node), position -> positions.set(generated++, position));
-            Arrays.fill(owners, nodeOffsets[nodeIndex], generated, nodeIndex);
+        nodeOffsets = new int[activeNodes.count()];
+        for (int nodeIndex : activeNodes.indexesOf(inTieBreakOrder(rule.tie(), topology))) {
+            Node node = activeNodes.node(nodeIndex);
+            nodeOffsets[nodeIndex] = generatedCount;
+            generator.make(node, (int) generator.count(node), position -> positions.set(generatedCount++, position));
+            Arrays.fill(owners, nodeOffsets[nodeIndex], generatedCount, nodeIndex);
         }
         order = new int[count];
         sort(rule.tie());
     }
 
     private List<Node> inTieBreakOrder(Tie tie, Topology topology) {
-        List<Node> nodes = new ArrayList<>(tie.usesListOrder() ? Listing.active(topology) : members.active());
+        List<Node> nodes = new ArrayList<>(tie.usesListOrder() ? Listing.active(topology) : activeNodes.active());
         if (tie == Tie.BY_POSITION) {
-            nodes.sort(Comparator.comparing(node -> maker.name(node, 0)));
+            nodes.sort(Comparator.comparing(node -> generator.name(node, 0)));
         }
         return nodes;
     }
@@ -77,7 +77,7 @@ final class RingPoints {
 
     /** Returns the display name of a point. */
     String name(int rank) {
-        return maker.name(members.node(owner(rank)), index(rank));
+        return generator.name(activeNodes.node(owner(rank)), index(rank));
     }
 
     /** Returns the index of a point among its node's points. */

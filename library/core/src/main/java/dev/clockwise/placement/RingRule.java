@@ -288,10 +288,10 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     /** Returns the total number of points, and throws if it exceeds {@code maxPoints}. */
-    int countPoints(PointRule.Maker maker, List<Node> active) {
+    int countPoints(PointRule.Maker generator, List<Node> active) {
         BigInteger total = BigInteger.ZERO;
         for (Node node : active) {
-            total = total.add(BigInteger.valueOf(maker.count(node)));
+            total = total.add(BigInteger.valueOf(generator.count(node)));
         }
         if (total.compareTo(BigInteger.valueOf(maxPoints)) > 0) {
             BigInteger bytes = total.multiply(BigInteger.valueOf(RingArcs.bytesPerPoint(keyHash.space())));
@@ -305,11 +305,12 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        ActiveNodes members = new ActiveNodes(topology);
-        RingArcs arcs = members.count() < 2
-                ? RingArcs.singleOwner(keyHash.space(), members)
-                : new ArcCompiler(this, new RingPoints(this, topology, members)).compile(members);
-        return new PositionPlacement(topology, keyHash, arcs, footprint, LookupTracer.ofRing(this, topology, members));
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        RingArcs arcs = activeNodes.count() < 2
+                ? RingArcs.singleOwner(keyHash.space(), activeNodes)
+                : new ArcCompiler(this, new RingPoints(this, topology, activeNodes)).compile(activeNodes);
+        return new PositionPlacement(
+                topology, keyHash, arcs, footprint, LookupTracer.ofRing(this, topology, activeNodes));
     }
 
     @Override

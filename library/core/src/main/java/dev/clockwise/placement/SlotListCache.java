@@ -19,7 +19,7 @@ final class SlotListCache {
     /** Limits the cache to 16 MiB. Larger tables cache shorter lists. */
     private static final int MAX_ENTRIES = 1 << 23;
 
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final RendezvousScores scores;
     private final int slots;
     /** The cached list length, excluding the owner. */
@@ -28,11 +28,11 @@ final class SlotListCache {
     /** Node indexes plus 1, grouped by slot. Allocated on first use if the topology is not replicated. */
     private volatile char @Nullable [] entries;
 
-    SlotListCache(ActiveNodes members, RendezvousScores scores, int slots, int replicas) {
-        this.members = members;
+    SlotListCache(ActiveNodes activeNodes, RendezvousScores scores, int slots, int replicas) {
+        this.activeNodes = activeNodes;
         this.scores = scores;
         this.slots = slots;
-        this.entriesPerSlot = entriesPerSlot(slots, members.count(), replicas);
+        this.entriesPerSlot = entriesPerSlot(slots, activeNodes.count(), replicas);
         this.entries = replicas > 1 && entriesPerSlot > 0 ? new char[slots * entriesPerSlot] : null;
     }
 
@@ -54,11 +54,11 @@ final class SlotListCache {
 
     /** Writes the first {@code size} nodes of a slot's list. The size must be {@linkplain #covers covered}. */
     void read(int slot, int owner, Node[] result, int size) {
-        result[0] = members.node(owner);
+        result[0] = activeNodes.node(owner);
         for (int i = 1; i < size; i++) {
             char[] cache = entries();
             int entry = cache[slot * entriesPerSlot + i - 1];
-            result[i] = members.node(entry == 0 ? fill(cache, slot, owner)[i] : entry - 1);
+            result[i] = activeNodes.node(entry == 0 ? fill(cache, slot, owner)[i] : entry - 1);
         }
     }
 

@@ -21,19 +21,19 @@ final class SlotOwners {
     }
 
     /** Assigns each slot to its highest-ranked node. O(slots × nodes). */
-    static SlotOwners ranked(RendezvousScores scores, int slots) {
+    static SlotOwners compute(RendezvousScores scores, int slots) {
         char[] owners = new char[slots];
         for (int slot = 0; slot < slots; slot++) {
-            owners[slot] = (char) scores.first(slot);
+            owners[slot] = (char) scores.bestNode(slot);
         }
         return new SlotOwners(scores, owners);
     }
 
     /**
-     * Computes the same result as {@link #ranked} incrementally. If a slot's owner is unchanged, it is compared only
+     * Computes the same result as {@link #compute} incrementally. If a slot's owner is unchanged, it is compared only
      * with new or reweighted nodes. O(slots × changed nodes + slots of changed nodes × nodes).
      */
-    static SlotOwners patched(Slots before, RendezvousScores scores, List<Node> nodes) {
+    static SlotOwners computeIncrementally(Slots before, RendezvousScores scores, List<Node> nodes) {
         Map<String, Integer> oldIndexById = new HashMap<>();
         before.nodes().forEach(node -> oldIndexById.put(node.id(), oldIndexById.size()));
         int[] newIndexes = new int[before.nodes().size() + 1];
@@ -55,16 +55,16 @@ final class SlotOwners {
         char[] owners = new char[before.cells()];
         for (int slot = 0; slot < owners.length; slot++) {
             int previousOwner = newIndexes[before.ownerNumber(slot)];
-            owners[slot] =
-                    (char) (previousOwner < 0 ? scores.first(slot) : firstOf(scores, slot, previousOwner, changed));
+            owners[slot] = (char)
+                    (previousOwner < 0 ? scores.bestNode(slot) : bestAmong(scores, slot, previousOwner, changed));
         }
         return new SlotOwners(scores, owners);
     }
 
-    private static int firstOf(RendezvousScores scores, int slot, int previousOwner, List<Integer> changed) {
+    private static int bestAmong(RendezvousScores scores, int slot, int previousOwner, List<Integer> changed) {
         int first = previousOwner;
         for (int node : changed) {
-            if (scores.isBefore(slot, node, first)) {
+            if (scores.ranksBefore(slot, node, first)) {
                 first = node;
             }
         }

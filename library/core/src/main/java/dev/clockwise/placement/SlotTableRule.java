@@ -110,45 +110,45 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
      */
     @Override
     public Footprint footprint(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        claims(members);
-        return footprint(members, topology.replicas());
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        collectClaims(activeNodes);
+        return footprint(activeNodes, topology.replicas());
     }
 
-    private Footprint footprint(ActiveNodes members, int replicas) {
-        return members.count() < 2
-                ? RingArcs.footprint(keyHash.space(), 0, members.count())
-                : Slots.footprint(slots(), members.count(), replicas);
+    private Footprint footprint(ActiveNodes activeNodes, int replicas) {
+        return activeNodes.count() < 2
+                ? RingArcs.footprint(keyHash.space(), 0, activeNodes.count())
+                : Slots.footprint(slots(), activeNodes.count(), replicas);
     }
 
     @Override
     public Placement place(Topology topology) {
-        ActiveNodes members = new ActiveNodes(topology);
-        char[] claims = claims(members);
-        Arcs arcs = members.count() < 2
-                ? RingArcs.singleOwner(keyHash.space(), members)
-                : buildTable(members, claims, topology.replicas());
-        LookupTracer tracer = LookupTracer.ofSlots(arcs, members, 0, "by the table");
-        return new PositionPlacement(topology, keyHash, arcs, footprint(members, topology.replicas()), tracer);
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        char[] claims = collectClaims(activeNodes);
+        Arcs arcs = activeNodes.count() < 2
+                ? RingArcs.singleOwner(keyHash.space(), activeNodes)
+                : buildTable(activeNodes, claims, topology.replicas());
+        LookupTracer tracer = LookupTracer.ofSlots(arcs, activeNodes, 0, "by the table");
+        return new PositionPlacement(topology, keyHash, arcs, footprint(activeNodes, topology.replicas()), tracer);
     }
 
-    private Slots buildTable(ActiveNodes members, char[] claims, int replicas) {
-        RendezvousScores scores = new RendezvousScores(members);
+    private Slots buildTable(ActiveNodes activeNodes, char[] claims, int replicas) {
+        RendezvousScores scores = new RendezvousScores(activeNodes);
         for (int slot = 0; slot < claims.length; slot++) {
             if (claims[slot] == UNCLAIMED) {
-                claims[slot] = (char) scores.first(slot);
+                claims[slot] = (char) scores.bestNode(slot);
             }
         }
-        return new Slots(keyHash.space(), members, scores, claims, 0, replicas);
+        return new Slots(keyHash.space(), activeNodes, scores, claims, 0, replicas);
     }
 
     /** Returns the index of the node that claims each slot. */
-    private char[] claims(ActiveNodes members) {
-        Slots.checkNodeCount(members.count());
+    private char[] collectClaims(ActiveNodes activeNodes) {
+        Slots.checkNodeCount(activeNodes.count());
         char[] claims = new char[slots()];
         Arrays.fill(claims, UNCLAIMED);
-        for (int index = 0; index < members.count(); index++) {
-            Node node = members.node(index);
+        for (int index = 0; index < activeNodes.count(); index++) {
+            Node node = activeNodes.node(index);
             List<Position> points = node.points();
             if (!points.isEmpty() && !keyHash.space().contains(points.get(points.size() - 1))) {
                 throw invalidSlots(
@@ -163,7 +163,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
                     throw invalidSlots(
                             node,
                             "slot " + slot + " must belong to one node (was claimed by "
-                                    + members.node(claims[slot]).quotedId() + " and " + node.quotedId()
+                                    + activeNodes.node(claims[slot]).quotedId() + " and " + node.quotedId()
                                     + "): remove it from one of them");
                 }
                 claims[slot] = (char) index;

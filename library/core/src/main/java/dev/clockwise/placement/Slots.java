@@ -25,7 +25,7 @@ public final class Slots implements Arcs {
     static final int MAX_NODES = Character.MAX_VALUE;
 
     private final Space space;
-    private final ActiveNodes members;
+    private final ActiveNodes activeNodes;
     private final RendezvousScores scores;
     /** The owner's node index for each slot. */
     private final char[] owners;
@@ -35,14 +35,14 @@ public final class Slots implements Arcs {
     private final int replicas;
     private final SlotListCache lists;
 
-    Slots(Space space, ActiveNodes members, RendezvousScores scores, char[] owners, int shift, int replicas) {
+    Slots(Space space, ActiveNodes activeNodes, RendezvousScores scores, char[] owners, int shift, int replicas) {
         this.space = space;
-        this.members = members;
+        this.activeNodes = activeNodes;
         this.scores = scores;
         this.owners = owners;
         this.shift = shift;
         this.replicas = replicas;
-        this.lists = new SlotListCache(members, scores, owners.length, replicas);
+        this.lists = new SlotListCache(activeNodes, scores, owners.length, replicas);
     }
 
     /**
@@ -85,7 +85,7 @@ public final class Slots implements Arcs {
 
     @Override
     public Node owner(int cell) {
-        return members.node(owners[cell]);
+        return activeNodes.node(owners[cell]);
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class Slots implements Arcs {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        int size = Math.min(copies, members.count());
+        int size = Math.min(copies, activeNodes.count());
         if (!lists.covers(size)) {
             return scores.preferenceList(owners[cell], cell, copies);
         }
@@ -106,13 +106,13 @@ public final class Slots implements Arcs {
 
     @Override
     public int owners(int cell, Node[] result) {
-        int size = Math.min(result.length, members.count());
+        int size = Math.min(result.length, activeNodes.count());
         if (lists.covers(size)) {
             lists.read(cell, owners[cell], result, size);
             return size;
         }
         return result.length <= replicas
-                ? scores.write(owners[cell], cell, result)
+                ? scores.writePreferenceList(owners[cell], cell, result)
                 : owners(cell, result.length).copyInto(result);
     }
 
@@ -121,12 +121,12 @@ public final class Slots implements Arcs {
      * its preference list. O(nodes); does not allocate.
      */
     public int heirNumber(int cell) {
-        return scores.firstWithout(cell, owners[cell]);
+        return scores.bestNodeExcept(cell, owners[cell]);
     }
 
     @Override
     public List<Node> nodes() {
-        return members.active();
+        return activeNodes.active();
     }
 
     @Override

@@ -125,38 +125,38 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        ActiveNodes members = new ActiveNodes(topology);
-        if (members.count() < 2) {
-            return placement(topology, members, RingArcs.singleOwner(keyHash.space(), members), footprint);
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        if (activeNodes.count() < 2) {
+            return placement(topology, activeNodes, RingArcs.singleOwner(keyHash.space(), activeNodes), footprint);
         }
-        RendezvousScores scores = new RendezvousScores(members);
-        SlotOwners owners = SlotOwners.ranked(scores, 1 << bits);
-        capacity.ifPresent(factor -> owners.enforceCapacity(members.active(), factor));
-        return placement(topology, members, slots(topology, members, scores, owners), footprint);
+        RendezvousScores scores = new RendezvousScores(activeNodes);
+        SlotOwners owners = SlotOwners.compute(scores, 1 << bits);
+        capacity.ifPresent(factor -> owners.enforceCapacity(activeNodes.active(), factor));
+        return placement(topology, activeNodes, slots(topology, activeNodes, scores, owners), footprint);
     }
 
     /** Updates the table incrementally, unless a capacity limit makes the slots depend on each other. */
     @Override
     public Placement patch(Placement before, Topology after) {
-        ActiveNodes members = new ActiveNodes(after);
+        ActiveNodes activeNodes = new ActiveNodes(after);
         boolean patchable = capacity.isEmpty()
-                && members.count() >= 2
+                && activeNodes.count() >= 2
                 && before.topology().rule().equals(this);
         if (!patchable || !(before.ownership() instanceof Slots table)) {
             return place(after);
         }
         Footprint footprint = footprint(after);
-        RendezvousScores scores = new RendezvousScores(members);
-        SlotOwners owners = SlotOwners.patched(table, scores, members.active());
-        return placement(after, members, slots(after, members, scores, owners), footprint);
+        RendezvousScores scores = new RendezvousScores(activeNodes);
+        SlotOwners owners = SlotOwners.computeIncrementally(table, scores, activeNodes.active());
+        return placement(after, activeNodes, slots(after, activeNodes, scores, owners), footprint);
     }
 
-    private Slots slots(Topology topology, ActiveNodes members, RendezvousScores scores, SlotOwners owners) {
-        return new Slots(keyHash.space(), members, scores, owners.toArray(), shift(), topology.replicas());
+    private Slots slots(Topology topology, ActiveNodes activeNodes, RendezvousScores scores, SlotOwners owners) {
+        return new Slots(keyHash.space(), activeNodes, scores, owners.toArray(), shift(), topology.replicas());
     }
 
-    private Placement placement(Topology topology, ActiveNodes members, Arcs arcs, Footprint footprint) {
-        LookupTracer tracer = LookupTracer.ofSlots(arcs, members, shift(), "by capacity");
+    private Placement placement(Topology topology, ActiveNodes activeNodes, Arcs arcs, Footprint footprint) {
+        LookupTracer tracer = LookupTracer.ofSlots(arcs, activeNodes, shift(), "by capacity");
         return new PositionPlacement(topology, keyHash, arcs, footprint, tracer);
     }
 

@@ -49,12 +49,13 @@ public record TableRule(PositionHash keyHash, TableEntries fill) implements Plac
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        ActiveNodes members = new ActiveNodes(topology);
-        Residues residues = members.count() < 2
-                ? ResidueRuns.singleOwner(keyHash.space(), members)
-                : new ResidueTable(keyHash.space(), members, members.indexesOf(Arrays.asList(fill.entries(topology))));
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        Residues residues = activeNodes.count() < 2
+                ? ResidueRuns.singleOwner(keyHash.space(), activeNodes)
+                : new ResidueTable(
+                        keyHash.space(), activeNodes, activeNodes.indexesOf(Arrays.asList(fill.entries(topology))));
         return new PositionPlacement(
-                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, members, (int)
+                topology, keyHash, residues, footprint, LookupTracer.ofTable(residues, activeNodes, (int)
                         residues.modulus()));
     }
 

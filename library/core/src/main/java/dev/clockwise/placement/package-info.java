@@ -12,7 +12,7 @@
  * </ul>
  *
  * <p>Only {@code KeyedRule} does not use positions: {@code KeyedPlacement} ranks nodes by the whole key.
- * {@code ActiveNodes.choose} builds preference lists, and {@code LookupTracer} lists the steps for explanations.
+ * {@code ActiveNodes} builds preference lists, and {@code LookupTracer} lists the steps for explanations.
  */
 @NullMarked
 package dev.clockwise.placement;

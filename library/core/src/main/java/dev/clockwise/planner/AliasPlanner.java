@@ -4,7 +4,8 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 
 /**
- * Plans topologies whose rule, such as a dialect, resolves to another rule that has a planner.
+ * Plans topologies whose rule resolves to another rule that has a planner. An example is a dialect (another system's
+ * placement rule) that is based on a slot table.
  *
  * @param rule the rule that the topologies use
  * @param resolvedRule the rule that it resolves to
@@ -13,10 +14,10 @@ import dev.clockwise.Topology;
 record AliasPlanner(PlacementRule rule, PlacementRule resolvedRule, Planner delegate) implements Planner {
 
     @Override
-    public Topology plan(Topology before, Topology wanted) {
-        return delegate.plan(withResolvedRule("before", before), withResolvedRule("wanted", wanted))
+    public Topology plan(Topology before, Topology desired) {
+        return delegate.plan(withResolvedRule("before", before), withResolvedRule("desired", desired))
                 .withRule(rule)
-                .withEpoch(wanted.epoch());
+                .withEpoch(desired.epoch());
     }
 
     private Topology withResolvedRule(String argumentName, Topology topology) {

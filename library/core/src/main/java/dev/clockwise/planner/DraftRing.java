@@ -23,14 +23,14 @@ final class DraftRing {
     static final Comparator<OwnedArc> SHORTEST_FIRST =
             Comparator.comparing(OwnedArc::length).thenComparing(OwnedArc::end);
 
-    private final BigInteger space;
+    private final BigInteger spaceSize;
     private final Map<BigInteger, OwnedArc> byStart = new HashMap<>();
     private final Map<BigInteger, OwnedArc> byEnd = new HashMap<>();
     private final Map<String, NavigableSet<OwnedArc>> byOwner = new HashMap<>();
 
     /** Creates an empty ring with the given number of positions. */
-    DraftRing(BigInteger space) {
-        this.space = space;
+    DraftRing(BigInteger spaceSize) {
+        this.spaceSize = spaceSize;
     }
 
     static DraftRing of(Arcs arcs) {
@@ -44,8 +44,8 @@ final class DraftRing {
         return ring;
     }
 
-    BigInteger space() {
-        return space;
+    BigInteger spaceSize() {
+        return spaceSize;
     }
 
     int arcCount() {
@@ -112,6 +112,6 @@ final class DraftRing {
 
     /** Reduces a position modulo the space, skipping the slow division if it is already in range. */
     private BigInteger wrap(BigInteger position) {
-        return position.signum() >= 0 && position.compareTo(space) < 0 ? position : position.mod(space);
+        return position.signum() >= 0 && position.compareTo(spaceSize) < 0 ? position : position.mod(spaceSize);
     }
 }

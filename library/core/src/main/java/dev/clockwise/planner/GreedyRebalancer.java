@@ -37,7 +37,7 @@ final class GreedyRebalancer {
         this.targetTokenCount = targetTokenCount;
         nodes.forEach(node -> allocations.put(node.id(), node));
         targetArcLength =
-                ring.space().divide(BigInteger.valueOf(targetTokenCount)).add(BigInteger.ONE);
+                ring.spaceSize().divide(BigInteger.valueOf(targetTokenCount)).add(BigInteger.ONE);
         surplus = NodeAllocation.sum(nodes, NodeAllocation::excess)
                 .subtract(NodeAllocation.sum(nodes, NodeAllocation::deficit));
     }
@@ -93,7 +93,7 @@ final class GreedyRebalancer {
             transfer(longest, length, rest.shiftRight(1), target);
             return;
         }
-        OwnedArc fittingArc = ring.ownedBy(source).floor(new OwnedArc(ring.space(), limit, source));
+        OwnedArc fittingArc = ring.ownedBy(source).floor(new OwnedArc(ring.spaceSize(), limit, source));
         if (fittingArc != null) {
             transfer(fittingArc, fittingArc.length(), ZERO, target);
             return;

@@ -29,16 +29,19 @@ final class InitialTokens {
     private InitialTokens() {}
 
     /** Creates a ring of the given active nodes with approximately {@code tokens} tokens in total. */
-    static DraftRing of(List<Node> nodes, BigInteger space, int tokens) {
-        DraftRing ring = new DraftRing(space);
+    static DraftRing of(List<Node> nodes, BigInteger spaceSize, int tokens) {
+        DraftRing ring = new DraftRing(spaceSize);
         if (nodes.isEmpty()) {
             return ring;
         }
         BigInteger totalWeight = NodeAllocation.sum(nodes, NodeAllocation::weight);
         List<BigInteger> shares = new ArrayList<>();
-        nodes.forEach(node -> shares.add(
-                NodeAllocation.weight(node).multiply(space).divide(totalWeight).max(BigInteger.ONE)));
-        BigInteger targetLength = space.subtract(BigInteger.ONE)
+        nodes.forEach(node -> shares.add(NodeAllocation.weight(node)
+                .multiply(spaceSize)
+                .divide(totalWeight)
+                .max(BigInteger.ONE)));
+        BigInteger targetLength = spaceSize
+                .subtract(BigInteger.ONE)
                 .divide(BigInteger.valueOf(tokens))
                 .max(BigInteger.ONE);
         int[] arcCounts = shares.stream()
@@ -49,7 +52,8 @@ final class InitialTokens {
                                 .intValueExact()))
                 .toArray();
         BigInteger largest = Collections.max(shares); // absorbs the rounding remainder
-        shares.set(shares.indexOf(largest), largest.add(space).subtract(NodeAllocation.sum(shares, share -> share)));
+        shares.set(
+                shares.indexOf(largest), largest.add(spaceSize).subtract(NodeAllocation.sum(shares, share -> share)));
         BigInteger end = BigInteger.ZERO;
         for (PlannedArc arc : order(nodes, arcCounts)) {
             long parts = arcCounts[arc.node];

@@ -22,10 +22,10 @@ import java.util.function.Function;
 record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger min, BigInteger max) {
 
     /** Returns the allocations of all nodes in either topology. */
-    static List<NodeAllocation> of(DraftRing ring, Topology before, Topology wanted, Share tolerance) {
-        List<Node> nodes = new ArrayList<>(wanted.nodes());
+    static List<NodeAllocation> of(DraftRing ring, Topology before, Topology desired, Share tolerance) {
+        List<Node> nodes = new ArrayList<>(desired.nodes());
         before.nodes().stream()
-                .filter(node -> wanted.node(node.id()).isEmpty())
+                .filter(node -> desired.node(node.id()).isEmpty())
                 .forEach(node -> nodes.add(node.withWeight(0)));
         BigInteger totalWeight = sum(nodes, NodeAllocation::weight);
         boolean grows = totalWeight.compareTo(sum(before.nodes(), NodeAllocation::weight)) >= 0;
@@ -40,8 +40,8 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
             oneWay.add(unchanged ? allocation.oneWay(grows) : allocation);
         }
         // The one-way restriction may be infeasible if the ring was already out of bounds.
-        boolean feasible = sum(oneWay, NodeAllocation::min).compareTo(ring.space()) <= 0
-                && sum(oneWay, NodeAllocation::max).compareTo(ring.space()) >= 0;
+        boolean feasible = sum(oneWay, NodeAllocation::min).compareTo(ring.spaceSize()) <= 0
+                && sum(oneWay, NodeAllocation::max).compareTo(ring.spaceSize()) >= 0;
         return feasible ? oneWay : unrestricted;
     }
 
@@ -50,7 +50,7 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
         if (!node.isActive()) {
             return new NodeAllocation(node.id(), owned, ZERO, ZERO, ZERO);
         }
-        Share exact = Share.of(weight(node).multiply(ring.space()), totalWeight);
+        Share exact = Share.of(weight(node).multiply(ring.spaceSize()), totalWeight);
         BigInteger ideal = floor(exact).max(ONE);
         Share low = exact.minusOrZero(exact.times(tolerance));
         BigInteger min = low.numerator().subtract(ONE).divide(low.denominator()).add(ONE); // rounded up

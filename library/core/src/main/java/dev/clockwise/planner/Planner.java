@@ -16,8 +16,8 @@ import java.util.Optional;
 public interface Planner {
 
     /**
-     * Returns the planner for a rule, or empty if it has none. A dialect based on a slot table uses that table's
-     * planner.
+     * Returns the planner for a rule, or empty if it has none. A dialect (another system's placement rule) that is
+     * based on a slot table uses that table's planner.
      */
     static Optional<Planner> of(PlacementRule rule) {
         if (rule instanceof RingRule ring && TokenPlanner.supports(ring)) {
@@ -32,13 +32,13 @@ public interface Planner {
     }
 
     /**
-     * Returns {@code wanted} with new points, chosen so that shares follow the weights and few keys move. Drained nodes
-     * get no points. All other properties are preserved.
+     * Returns {@code desired} with new points, chosen so that shares follow the weights and few keys move. Drained
+     * nodes get no points. All other properties are preserved.
      *
      * @param before the current topology, which may have no nodes
-     * @param wanted the desired nodes, with their weights and zones
+     * @param desired the desired nodes, with their weights and zones
      * @throws IllegalArgumentException if either topology has a rule that this planner does not support, or cannot be
      *     placed
      */
-    Topology plan(Topology before, Topology wanted);
+    Topology plan(Topology before, Topology desired);
 }

@@ -29,14 +29,16 @@ final class SlotTablePlanner implements Planner {
     }
 
     @Override
-    public Topology plan(Topology before, Topology wanted) {
+    public Topology plan(Topology before, Topology desired) {
         requireRule("before", before);
-        requireRule("wanted", wanted);
-        Topology unassigned = withPoints(wanted, Map.of());
+        requireRule("desired", desired);
+        Topology unassigned = withPoints(desired, Map.of());
         rule.check(before);
         rule.check(unassigned);
         boolean hasActiveNode = unassigned.nodes().stream().anyMatch(Node::isActive);
-        return hasActiveNode ? withPoints(wanted, new SlotPlan(before, unassigned, rule.slots()).points()) : unassigned;
+        return hasActiveNode
+                ? withPoints(desired, new SlotPlan(before, unassigned, rule.slots()).points())
+                : unassigned;
     }
 
     private void requireRule(String argumentName, Topology topology) {

@@ -49,17 +49,19 @@ public final class TokenPlanner implements Planner {
     }
 
     @Override
-    public Topology plan(Topology before, Topology wanted) {
+    public Topology plan(Topology before, Topology desired) {
         RingRule rule = ruleOf(before);
-        if (!rule.keyHash().equals(ruleOf(wanted).keyHash())) {
-            throw new IllegalArgumentException("the topology must use the rule " + rule + " (was " + wanted.rule()
+        if (!rule.keyHash().equals(ruleOf(desired).keyHash())) {
+            throw new IllegalArgumentException("the topology must use the rule " + rule + " (was " + desired.rule()
                     + "): change the rule first; nothing was planned");
         }
-        DraftRing ring = planRing(Placement.of(before), wanted, rule);
-        List<Node> nodes = wanted.nodes().stream()
+        DraftRing ring = planRing(Placement.of(before), desired, rule);
+        List<Node> nodes = desired.nodes().stream()
                 .map(node -> node.withPoints(ring.tokens(node.id())))
                 .toList();
-        return Topology.of(wanted.rule(), nodes).withReplicas(wanted.replicas()).withEpoch(wanted.epoch());
+        return Topology.of(desired.rule(), nodes)
+                .withReplicas(desired.replicas())
+                .withEpoch(desired.epoch());
     }
 
     private static RingRule ruleOf(Topology topology) {
@@ -71,15 +73,15 @@ public final class TokenPlanner implements Planner {
                 + "): change the rule, or start from a topology without nodes; nothing was planned");
     }
 
-    private static DraftRing planRing(Placement before, Topology wanted, RingRule rule) {
-        List<Node> active = wanted.nodes().stream().filter(Node::isActive).toList();
+    private static DraftRing planRing(Placement before, Topology desired, RingRule rule) {
+        List<Node> active = desired.nodes().stream().filter(Node::isActive).toList();
         int tokens = TOKENS_PER_NODE * active.size();
         DraftRing ring = DraftRing.of((Arcs) before.ownership());
         if (active.stream().allMatch(node -> ring.ownedBy(node.id()).isEmpty())) {
-            return InitialTokens.of(active, ring.space(), tokens);
+            return InitialTokens.of(active, ring.spaceSize(), tokens);
         }
         Share tolerance = rule.isTokens() ? TOLERANCE : toleranceFor(Balance.of(before));
-        new GreedyRebalancer(ring, NodeAllocation.of(ring, before.topology(), wanted, tolerance), tokens).run();
+        new GreedyRebalancer(ring, NodeAllocation.of(ring, before.topology(), desired, tolerance), tokens).run();
         return ring;
     }
 

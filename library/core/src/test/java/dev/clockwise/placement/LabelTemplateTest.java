@@ -163,17 +163,17 @@ class LabelTemplateTest {
                 .isThrownBy(() -> LabelTemplate.parse("{socket}-{i}")
                         .speller(Topology.of())
                         .display(Node.of("host"), 0))
-                .withMessage("node \"host\" has no {socket}, which the label \"{socket}-{i}\" requires: give it the"
-                        + " attribute socket in the format of Java's InetSocketAddress.toString(), as in"
+                .withMessage("node \"host\" has no {socket}, which the label \"{socket}-{i}\" requires: set the"
+                        + " node's socket attribute in the format of Java's InetSocketAddress.toString(), as in"
                         + " cache1.example.com/10.0.0.1:11211; nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         LabelTemplate.parse("{name}-{i}").speller(Topology.of()).display(Node.of("host"), 0))
-                .withMessageEndingWith(": give it the attribute name; nothing was built");
+                .withMessageEndingWith(": set the node's name attribute; nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         LabelTemplate.parse("{unix}-{i}").speller(Topology.of()).display(Node.of("host"), 0))
-                .withMessageEndingWith(": give it the attribute server, the path of a Unix socket such as"
+                .withMessageEndingWith(": set the node's server attribute to the path of a Unix socket, such as"
                         + " /run/cache.sock; nothing was built");
     }
 

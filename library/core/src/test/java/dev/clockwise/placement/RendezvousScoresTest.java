@@ -42,12 +42,12 @@ class RendezvousScoresTest {
                                 .mapToObj(members::node)
                                 .toList())
                         .isEqualTo(expected);
-                assertThat(members.node(scores.first(number))).isEqualTo(expected.get(0));
+                assertThat(members.node(scores.bestNode(number))).isEqualTo(expected.get(0));
                 for (int rank = 1; rank < members.count(); rank++) {
                     int before = ranking.nodeAt(rank - 1);
                     int after = ranking.nodeAt(rank);
-                    assertThat(scores.isBefore(number, before, after)).isTrue();
-                    assertThat(scores.isBefore(number, after, before)).isFalse();
+                    assertThat(scores.ranksBefore(number, before, after)).isTrue();
+                    assertThat(scores.ranksBefore(number, after, before)).isFalse();
                     assertThat(scores.nextAfter(number, before)).isEqualTo(after);
                 }
             }

@@ -308,8 +308,8 @@ class RingRuleTest {
         void activeNodeMustHavePoints() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Placement.of(Topology.of(rule, List.of(Node.of("a")))))
-                    .withMessage("node \"a\" has no points, but this ring requires explicit points: give it points,"
-                            + " or weight 0; nothing was built");
+                    .withMessage("node \"a\" has no points, but this ring requires explicit points: add points, or"
+                            + " set its weight to 0; nothing was built");
         }
 
         @Test

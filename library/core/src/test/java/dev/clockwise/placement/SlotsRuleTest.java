@@ -118,7 +118,7 @@ class SlotsRuleTest {
             List<String> envious = new ArrayList<>();
             for (int slot = 0; slot < slots.cells(); slot++) {
                 for (int node = 0; node < nodes; node++) {
-                    boolean slotWould = scores.isBefore(slot, node, slots.ownerNumber(slot));
+                    boolean slotWould = scores.ranksBefore(slot, node, slots.ownerNumber(slot));
                     boolean nodeWould = loads[node] < limit(rule, slots, node)
                             || Long.compareUnsigned(scores.draw(slot, node), leastDraw[node]) > 0;
                     if (slotWould && nodeWould) {

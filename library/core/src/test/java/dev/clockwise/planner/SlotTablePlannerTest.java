@@ -393,7 +393,7 @@ class SlotTablePlannerTest {
                         + " (was slot-table [key-hash=xxh3_64[0:8:big] mod 11])" + remedy);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> planner.plan(none(10), none(11)))
-                .withMessageStartingWith("the topology \"wanted\" must use the rule " + rule + " (was slot-table ");
+                .withMessageStartingWith("the topology \"desired\" must use the rule " + rule + " (was slot-table ");
         Topology twice = Topology.of(
                 SlotTableRule.ofSlots(10),
                 List.of(

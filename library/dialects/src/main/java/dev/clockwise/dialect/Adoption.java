@@ -57,7 +57,7 @@ public final class Adoption {
         Ownership ownership = placement.ownership();
         if (ownership.nodes().isEmpty()) {
             throw new IllegalArgumentException(
-                    "no node has a positive weight, so there is nothing to adopt: give one a weight above 0");
+                    "no node has a positive weight, so there is nothing to adopt: set a node's weight above 0");
         }
         BigInteger size = placement.keyHash().space().size();
         boolean fitsSlotTable = size.compareTo(BigInteger.valueOf(SlotTableRule.MAX_SLOTS)) <= 0
@@ -69,7 +69,7 @@ public final class Adoption {
         }
         if (ownership instanceof Arcs arcs) {
             Map<Node, List<Position>> points = boundaryPoints(arcs);
-            return withExplicitPoints(topology, ring(placement.keyHash(), count(points)), points);
+            return withExplicitPoints(topology, ring(placement.keyHash(), countPoints(points)), points);
         }
         if (ownership instanceof Residues residues) {
             return canReduceModulo(placement.keyHash(), slotCount(residues)) || !fitsSlotTable
@@ -79,12 +79,12 @@ public final class Adoption {
         if (topology.rule().resolve(topology) instanceof RankedRule ranked && ranked.ranking() instanceof JumpRanking) {
             return adoptJump(topology, ranked.keyHash());
         }
-        throw new IllegalArgumentException("a " + topology.rule().type()
+        throw new IllegalArgumentException("the " + topology.rule().type()
                 + " placement has no points or slots to adopt (it computes the owner for each key): switch to"
                 + " another placement, and run plan to see which keys would move; nothing was adopted");
     }
 
-    private static long count(Map<Node, List<Position>> points) {
+    private static long countPoints(Map<Node, List<Position>> points) {
         return points.values().stream().mapToLong(List::size).sum();
     }
 
@@ -96,7 +96,7 @@ public final class Adoption {
                 .withMaxPoints(fitsDefaultLimit ? RingRule.DEFAULT_MAX_POINTS : RingRule.LARGEST_MAX_POINTS);
     }
 
-    /** Returns a point at the end of each cell whose successor has a different owner. */
+    /** Returns a point at the end of each arc whose successor has a different owner. */
     private static Map<Node, List<Position>> boundaryPoints(Arcs arcs) {
         Map<Node, List<Position>> points = new HashMap<>();
         boolean singleOwner = true;
@@ -208,7 +208,10 @@ public final class Adoption {
                 && (coversHashRange || size.mod(BigInteger.valueOf(slots)).signum() == 0);
     }
 
-    /** Returns whether the rule ignores weights. If they were kept, the next plan would move keys unexpectedly. */
+    /**
+     * Returns whether the rule ignores weights. Such weights must be reset to 1, or the next plan would move keys
+     * unexpectedly.
+     */
     private static boolean ignoresWeights(Topology topology) {
         PlacementRule resolved = topology.rule().resolve(topology);
         return (resolved instanceof RingRule ring && ring.hasLabels() && ring.count() == WeightCount.FIXED)

@@ -9,7 +9,10 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 
-/** Dialects for Apache Cassandra's partitioners. Each node lists its tokens explicitly. */
+/**
+ * Defines the dialects (compatible placement rules) for Apache Cassandra's partitioners. Each node lists its tokens
+ * explicitly.
+ */
 final class Cassandra {
 
     private Cassandra() {}

@@ -44,15 +44,16 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, ChainInput chainInp
     public Maker maker(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         BigDecimal totalWeight = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-        return new ChainMaker(label.speller(topology), new PointCount.Totals(points, 1, totalWeight, active.size()));
+        return new ChainGenerator(
+                label.speller(topology), new PointCount.Totals(points, 1, totalWeight, active.size()));
     }
 
-    private final class ChainMaker implements Maker {
-        private final LabelTemplate.Speller speller;
+    private final class ChainGenerator implements Maker {
+        private final LabelTemplate.Speller formatter;
         private final PointCount.Totals totals;
 
-        ChainMaker(LabelTemplate.Speller speller, PointCount.Totals totals) {
-            this.speller = speller;
+        ChainGenerator(LabelTemplate.Speller formatter, PointCount.Totals totals) {
+            this.formatter = formatter;
             this.totals = totals;
         }
 
@@ -63,7 +64,7 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, ChainInput chainInp
 
         @Override
         public void make(Node node, int count, Consumer<Position> consumer) {
-            byte[] labelBytes = speller.text(node);
+            byte[] labelBytes = formatter.text(node);
             byte[] input = chainInput == ChainInput.ALONE
                     ? labelBytes
                     : Arrays.copyOf(labelBytes, labelBytes.length + Integer.BYTES);
@@ -81,7 +82,7 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, ChainInput chainInp
 
         @Override
         public String name(Node node, int index) {
-            return new String(speller.text(node), StandardCharsets.UTF_8).replace('\0', ' ') + " link " + index;
+            return new String(formatter.text(node), StandardCharsets.UTF_8).replace('\0', ' ') + " link " + index;
         }
     }
 }

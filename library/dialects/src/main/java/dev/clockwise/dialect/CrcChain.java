@@ -34,7 +34,7 @@ record CrcChain(int points) implements PointRule {
 
     @Override
     public Maker maker(Topology topology) {
-        LabelTemplate.Speller server = SERVER.speller(topology);
+        LabelTemplate.Speller serverFormatter = SERVER.speller(topology);
         return new Maker() {
             @Override
             public long count(Node node) {
@@ -43,7 +43,7 @@ record CrcChain(int points) implements PointRule {
 
             @Override
             public void make(Node node, int count, Consumer<Position> consumer) {
-                byte[] prefix = hashPrefix(new String(server.text(node), StandardCharsets.UTF_8));
+                byte[] prefix = hashPrefix(new String(serverFormatter.text(node), StandardCharsets.UTF_8));
                 long previous = 0;
                 for (int i = 0; i < count; i++) {
                     CRC32 crc = new CRC32();
@@ -58,7 +58,7 @@ record CrcChain(int points) implements PointRule {
 
             @Override
             public String name(Node node, int index) {
-                return new String(server.text(node), StandardCharsets.UTF_8) + " link " + index;
+                return new String(serverFormatter.text(node), StandardCharsets.UTF_8) + " link " + index;
             }
         };
     }

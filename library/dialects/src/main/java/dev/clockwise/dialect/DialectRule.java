@@ -21,7 +21,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A {@link Dialect} bound to parameter values. It delegates to the rule returned by {@link #resolve(Topology)}.
+ * A {@link Dialect} (another system's placement rule) bound to parameter values. It delegates to the rule returned by
+ * {@link #resolve(Topology)}.
  *
  * <p>Unlike native rules, it may depend on server names, list order or other node attributes, as the original system
  * does. Immutable and thread-safe.
@@ -118,13 +119,13 @@ public final class DialectRule implements PlacementRule {
             return delegate;
         }
         int limit = Math.max(MAX_POINTS, ring.maxPoints());
-        PointRule.Maker maker = ring.pointRule().maker(topology);
+        PointRule.Maker generator = ring.pointRule().maker(topology);
         BigInteger points = topology.nodes().stream()
                 .filter(Node::isActive)
-                .map(node -> BigInteger.valueOf(maker.count(node)))
+                .map(node -> BigInteger.valueOf(generator.count(node)))
                 .reduce(BigInteger.ZERO, BigInteger::add);
         if (points.compareTo(BigInteger.valueOf(limit)) > 0) {
-            throw new IllegalArgumentException("a " + dialect.name() + " ring may have at most " + limit + " points ("
+            throw new IllegalArgumentException("the " + dialect.name() + " ring may have at most " + limit + " points ("
                     + points + " were requested): use fewer servers, or lower weights; nothing was built");
         }
         return ring.withMaxPoints(limit);
@@ -137,7 +138,7 @@ public final class DialectRule implements PlacementRule {
                     throw new RefusedNodeException(
                             node,
                             attribute.name(),
-                            "node " + node.quotedId() + " must have " + attribute.name() + " in a " + dialect.name()
+                            "node " + node.quotedId() + " must have " + attribute.name() + " in the " + dialect.name()
                                     + " placement (it has none): set it to " + attribute.words()
                                     + "; nothing was built");
                 }
@@ -190,7 +191,7 @@ public final class DialectRule implements PlacementRule {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.WEIGHT,
-                    "weight of node " + node.quotedId() + " must be above 0 in a " + dialect.name()
+                    "weight of node " + node.quotedId() + " must be above 0 in the " + dialect.name()
                             + " placement, where every numbered node owns keys (was 0): remove the node and"
                             + " renumber the later ones; nothing was built");
         }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The registry of supported dialects and known unsupported rules. See the
- * {@linkplain dev.clockwise.dialect package documentation} for how to add a dialect.
+ * The registry of supported dialects (reproductions of other systems' key placement) and of known unsupported rules.
+ * See the {@linkplain dev.clockwise.dialect package documentation} for how to add a dialect.
  */
 public final class Dialects {
 

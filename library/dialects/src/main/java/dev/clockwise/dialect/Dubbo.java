@@ -9,8 +9,8 @@ import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
 /**
- * The dialect for Apache Dubbo's consistent hash load balancer. The key is the concatenation of the call arguments
- * selected by {@code hash.arguments}.
+ * Defines the dialect (compatible placement rule) for Apache Dubbo's consistent hash load balancer. The key is the
+ * concatenation of the call arguments selected by {@code hash.arguments}.
  */
 final class Dubbo {
 
@@ -35,7 +35,7 @@ final class Dubbo {
             throw new IllegalArgumentException(
                     "nodes must be at least " + POINTS_PER_LABEL + " (was " + nodes + "): raise it");
         }
-        return Libmemcached.md5Ring("{server}{i}", KeyHashes.MD5_WORD)
+        return Libmemcached.md5Ring("{server}{i}", KeyHashes.KETAMA_MD5)
                 .withPoints(nodes / POINTS_PER_LABEL * POINTS_PER_LABEL)
                 .withCount(WeightCount.FIXED)
                 .withTie(Tie.LAST_LISTED);

@@ -18,7 +18,7 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * Dialects for Envoy's ring_hash and maglev load balancers.
+ * Defines the dialects (compatible placement rules) for Envoy's ring_hash and maglev load balancers.
  *
  * <p>For HTTP, the key is the input of the route's hash policy. A single header value is hashed directly; Envoy chains
  * the hashes of multiple sorted values and combines multiple policies. The Redis filter has no hash policy and hashes
@@ -53,15 +53,17 @@ final class Envoy {
             List.of(Attribute.SERVER, NAME, LIST_ORDER, LOCALITY, LOCALITY_WEIGHT);
     private static final List<Attribute> MAGLEV_ATTRIBUTES = List.of(Attribute.SERVER, NAME, LOCALITY, LOCALITY_WEIGHT);
 
-    private static final Parameter MINIMUM = Parameter.number("minimumRingSize", "minimum_ring_size", 1024);
-    private static final Parameter MAXIMUM = Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING_SIZE);
+    private static final Parameter MIN_RING_SIZE_PARAMETER =
+            Parameter.number("minimumRingSize", "minimum_ring_size", 1024);
+    private static final Parameter MAX_RING_SIZE_PARAMETER =
+            Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING_SIZE);
     private static final Parameter POINT_HASH =
             Parameter.choice("hashFunction", "hash_function, used for points", "XX_HASH", MURMUR);
     private static final Parameter TABLE_SIZE = Parameter.number("tableSize", "table_size, a prime number", 65_537);
-    private static final Parameter TAGS = Parameter.choice(
+    private static final Parameter HASH_TAGGING = Parameter.choice(
             "hashTagging", "enable_hashtagging: whether only the part of a key in braces is hashed", "no", "yes");
 
-    private static final PositionHash HTTP_KEYS = PositionHash.of(HashFunction.XXH64, Space.BITS_64);
+    private static final PositionHash HTTP_KEY_HASH = PositionHash.of(HashFunction.XXH64, Space.BITS_64);
 
     private Envoy() {}
 
@@ -72,9 +74,9 @@ final class Envoy {
                         "Envoy: ring_hash",
                         "points proportional to weights, scaled so that the lightest host gets a whole number",
                         Proof.FACTS,
-                        List.of(MINIMUM, MAXIMUM, POINT_HASH),
+                        List.of(MIN_RING_SIZE_PARAMETER, MAX_RING_SIZE_PARAMETER, POINT_HASH),
                         RING_ATTRIBUTES,
-                        values -> ring(values, HTTP_KEYS)),
+                        values -> ring(values, HTTP_KEY_HASH)),
                 new Dialect(
                         "envoy-maglev",
                         "Envoy: maglev",
@@ -82,32 +84,32 @@ final class Envoy {
                         Proof.FACTS,
                         List.of(TABLE_SIZE),
                         MAGLEV_ATTRIBUTES,
-                        values -> maglev(values, HTTP_KEYS)),
+                        values -> maglev(values, HTTP_KEY_HASH)),
                 new Dialect(
                         "envoy-redis-ring-hash",
                         "Envoy: ring_hash behind the filter redis_proxy",
                         "like envoy-ring-hash, with keys hashed by MurmurHash2",
                         Proof.FACTS,
-                        List.of(MINIMUM, MAXIMUM, POINT_HASH, TAGS),
+                        List.of(MIN_RING_SIZE_PARAMETER, MAX_RING_SIZE_PARAMETER, POINT_HASH, HASH_TAGGING),
                         RING_ATTRIBUTES,
-                        values -> ring(values, redisKeys(values))),
+                        values -> ring(values, redisKeyHash(values))),
                 new Dialect(
                         "envoy-redis-maglev",
                         "Envoy: maglev behind the filter redis_proxy",
                         "like envoy-maglev, with keys hashed by MurmurHash2",
                         Proof.FACTS,
-                        List.of(TABLE_SIZE, TAGS),
+                        List.of(TABLE_SIZE, HASH_TAGGING),
                         MAGLEV_ATTRIBUTES,
-                        values -> maglev(values, redisKeys(values))));
+                        values -> maglev(values, redisKeyHash(values))));
     }
 
     /** Returns the key hash of Envoy's {@code RedisLoadBalancerContextImpl}. */
-    private static PositionHash redisKeys(Values values) {
+    private static PositionHash redisKeyHash(Values values) {
         PositionHash hash = PositionHash.of(DialectHashes.MURMUR64A_SEED_C70F6907, Space.BITS_64);
         return values.is("hashTagging", "yes") ? hash.withTag(HashTag.BRACES) : hash;
     }
 
-    private static PlacementRule ring(Values values, PositionHash keys) {
+    private static PlacementRule ring(Values values, PositionHash keyHash) {
         HashFunction points =
                 values.is("hashFunction", MURMUR) ? DialectHashes.MURMUR64A_SEED_C70F6907 : HashFunction.XXH64;
         int maxSize = values.number("maximumRingSize");
@@ -122,20 +124,23 @@ final class Envoy {
                         EnvoyHosts.Order.LISTED,
                         values.number("minimumRingSize"),
                         maxSize),
-                keys);
+                keyHash);
     }
 
-    static RingRule ring(EnvoyPoints points, PositionHash keys) {
-        return RingRule.of(keys).withPointRule(points).withTie(Tie.FIRST_LISTED).withMaxPoints(2 * MAX_RING_SIZE);
+    static RingRule ring(EnvoyPoints points, PositionHash keyHash) {
+        return RingRule.of(keyHash)
+                .withPointRule(points)
+                .withTie(Tie.FIRST_LISTED)
+                .withMaxPoints(2 * MAX_RING_SIZE);
     }
 
-    private static PlacementRule maglev(Values values, PositionHash keys) {
+    private static PlacementRule maglev(Values values, PositionHash keyHash) {
         int size = values.number("tableSize");
         if (size > MAX_TABLE_SIZE || !BigInteger.valueOf(size).isProbablePrime(50)) {
             throw new IllegalArgumentException(
                     "tableSize must be a prime number up to " + MAX_TABLE_SIZE + " (was " + size + "): choose another");
         }
-        return new TableRule(keys, new EnvoyMaglev(size));
+        return new TableRule(keyHash, new EnvoyMaglev(size));
     }
 
     static List<Dialects.Refused> unsupported() {

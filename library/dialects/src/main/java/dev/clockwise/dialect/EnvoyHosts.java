@@ -99,8 +99,8 @@ record EnvoyHosts(List<Host> hosts) {
                         node,
                         LOCALITY,
                         "node " + node.quotedId()
-                                + " must have a locality with a weight above 0, because other nodes do: give it "
-                                + LOCALITY + " and " + LOCALITY_WEIGHT + ", or weight 0; nothing was built");
+                                + " must have a locality with a weight above 0, because other nodes do: set " + LOCALITY
+                                + " and " + LOCALITY_WEIGHT + ", or set its weight to 0; nothing was built");
             }
         }
         return weights;

@@ -35,10 +35,10 @@ record EnvoyMaglev(int size) implements TableEntries {
     @Override
     public Node[] entries(Topology topology) {
         EnvoyHosts hosts = EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
-        LabelTemplate.Speller speller = Envoy.LABEL.speller(topology);
+        LabelTemplate.Speller formatter = Envoy.LABEL.speller(topology);
         List<HostCursor> cursors = new ArrayList<>();
         for (EnvoyHosts.Host host : hosts.hosts()) {
-            cursors.add(new HostCursor(host, speller.text(host.node())));
+            cursors.add(new HostCursor(host, formatter.text(host.node())));
         }
         cursors.sort(Comparator.comparing((HostCursor cursor) -> cursor.label, Arrays::compareUnsigned));
         return populate(cursors, hosts.maxWeight());

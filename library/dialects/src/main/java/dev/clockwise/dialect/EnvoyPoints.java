@@ -57,15 +57,15 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
             counts.put(host.node().id(), count);
             generated += count;
         }
-        return new LabelMaker(label.speller(topology), counts);
+        return new LabelPointGenerator(label.speller(topology), counts);
     }
 
-    private final class LabelMaker implements Maker {
-        private final LabelTemplate.Speller speller;
+    private final class LabelPointGenerator implements Maker {
+        private final LabelTemplate.Speller formatter;
         private final Map<String, Long> counts;
 
-        LabelMaker(LabelTemplate.Speller speller, Map<String, Long> counts) {
-            this.speller = speller;
+        LabelPointGenerator(LabelTemplate.Speller formatter, Map<String, Long> counts) {
+            this.formatter = formatter;
             this.counts = counts;
         }
 
@@ -76,7 +76,7 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
 
         @Override
         public void make(Node node, int count, Consumer<Position> consumer) {
-            byte[] text = speller.text(node);
+            byte[] text = formatter.text(node);
             for (int i = 0; i < count; i++) {
                 byte[] suffix = ("_" + i).getBytes(StandardCharsets.US_ASCII);
                 byte[] numbered = Arrays.copyOf(text, text.length + suffix.length);
@@ -87,7 +87,7 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
 
         @Override
         public String name(Node node, int index) {
-            return new String(speller.text(node), StandardCharsets.UTF_8) + "_" + index;
+            return new String(formatter.text(node), StandardCharsets.UTF_8) + "_" + index;
         }
     }
 }

@@ -11,7 +11,7 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** The dialect for folsom, a Java memcached client. */
+/** Defines the dialect (compatible placement rule) for folsom, a Java memcached client. */
 final class FolsomDialects {
 
     private static final int POINTS = 100;

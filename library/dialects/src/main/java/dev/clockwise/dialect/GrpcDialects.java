@@ -13,8 +13,8 @@ import dev.clockwise.placement.LabelTemplate;
 import java.util.List;
 
 /**
- * The dialect for gRPC Java's ring hash. It resembles Envoy's, but uses different labels and host order and does not
- * wrap around.
+ * Defines the dialect (compatible placement rule) for gRPC Java's ring hash. It resembles Envoy's, but uses different
+ * labels and host order and does not wrap around.
  */
 final class GrpcDialects {
 

@@ -12,7 +12,10 @@ import dev.clockwise.placement.RankedRule;
 import java.util.List;
 import java.util.Map;
 
-/** The dialect for Guava's {@code Hashing.consistentHash}, with one bucket per node in list order. */
+/**
+ * Defines the dialect (compatible placement rule) for Guava's {@code Hashing.consistentHash}, with one bucket per node
+ * in list order.
+ */
 final class Guava {
 
     /** Hashes by their Guava names, reduced to 64 bits as by {@code HashCode.asLong}. */

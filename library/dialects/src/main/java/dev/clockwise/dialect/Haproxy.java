@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Dialects for HAProxy. The key is the part of the request that HAProxy actually hashes:
+ * Defines the dialects (compatible placement rules) for HAProxy. The key is the part of the request that HAProxy
+ * actually hashes:
  *
  * <ul>
  *   <li>{@code balance hdr(X)}: the header up to its first comma. If that is empty, HAProxy uses round robin.
@@ -38,7 +39,7 @@ final class Haproxy {
     private static final String XXH32_CONVERTER = "xxh32";
 
     /** The hash functions without the avalanche modifier. */
-    private static final Map<String, PositionHash> PLAIN = KeyHashes.named(
+    private static final Map<String, PositionHash> BASE_HASHES = KeyHashes.named(
             "sdbm",
             DialectHashes.SDBM,
             "djb2",
@@ -50,7 +51,7 @@ final class Haproxy {
             XXH32_CONVERTER,
             HashFunction.XXH32);
 
-    private static final Map<String, PositionHash> AVALANCHE = KeyHashes.named(
+    private static final Map<String, PositionHash> AVALANCHE_HASHES = KeyHashes.named(
             "sdbm", DialectHashes.SDBM_AVALANCHE,
             "djb2", DialectHashes.DJB2_AVALANCHE,
             "wt6", DialectHashes.WT6_AVALANCHE,
@@ -80,9 +81,9 @@ final class Haproxy {
                                 + " the nearest point",
                         Proof.RUN,
                         List.of(
-                                function("sdbm avalanche"),
-                                avalanche(),
-                                hashKey("id", "id32", "addr", "addr-port", "guid")),
+                                functionParameter("sdbm avalanche"),
+                                avalancheParameter(),
+                                hashKeyParameter("id", "id32", "addr", "addr-port", "guid")),
                         List.of(LIST_ORDER, SERVER_ID, Attribute.SERVER, GUID),
                         values -> ring(values, HashKey.parse(values.get("hashKey")))),
                 new Dialect(
@@ -91,7 +92,10 @@ final class Haproxy {
                         "like haproxy-consistent, but with different points because the server's id is"
                                 + " mixed twice",
                         Proof.RUN,
-                        List.of(function("sdbm avalanche"), avalanche(), hashKey("id", "addr", "addr-port")),
+                        List.of(
+                                functionParameter("sdbm avalanche"),
+                                avalancheParameter(),
+                                hashKeyParameter("id", "addr", "addr-port")),
                         List.of(LIST_ORDER, SERVER_ID, Attribute.SERVER),
                         values -> ring(
                                 values,
@@ -101,13 +105,13 @@ final class Haproxy {
                         "HAProxy: hash-type map-based, its default",
                         "hash modulo the sum of the weights, in a table filled by smooth weighted round robin",
                         Proof.RUN,
-                        List.of(function("sdbm"), avalanche()),
+                        List.of(functionParameter("sdbm"), avalancheParameter()),
                         List.of(Attribute.ORDER),
-                        values -> new TableRule(keyHash(values, PLAIN), new HaproxyMapTable())));
+                        values -> new TableRule(keyHash(values, BASE_HASHES), new HaproxyMapTable())));
     }
 
-    private static Parameter function(String defaultFunction) {
-        List<String> choices = new ArrayList<>(PLAIN.keySet());
+    private static Parameter functionParameter(String defaultFunction) {
+        List<String> choices = new ArrayList<>(BASE_HASHES.keySet());
         choices.add(0, DEFAULT);
         return Parameter.choice(
                 "function",
@@ -116,12 +120,12 @@ final class Haproxy {
                 choices.toArray(String[]::new));
     }
 
-    private static Parameter avalanche() {
+    private static Parameter avalancheParameter() {
         return Parameter.choice(
                 "avalanche", "whether the avalanche modifier follows an explicit function", "no", "yes");
     }
 
-    private static Parameter hashKey(String... choices) {
+    private static Parameter hashKeyParameter(String... choices) {
         return Parameter.choice("hashKey", "the servers' hash-key, from which their points are derived", choices);
     }
 
@@ -132,16 +136,16 @@ final class Haproxy {
             throw new IllegalArgumentException(
                     "avalanche with the function none is not verified (both were requested): omit one");
         }
-        Map<String, PositionHash> hashes = avalanche ? AVALANCHE : PLAIN;
+        Map<String, PositionHash> hashes = avalanche ? AVALANCHE_HASHES : BASE_HASHES;
         return values.is("function", DEFAULT)
-                ? KeyHashes.get(avalanche ? AVALANCHE : defaultHashes, "sdbm")
+                ? KeyHashes.get(avalanche ? AVALANCHE_HASHES : defaultHashes, "sdbm")
                 : KeyHashes.get(hashes, values.get("function"));
     }
 
     private static PlacementRule ring(Values values, HashKey key) {
-        PositionHash keys = keyHash(values, AVALANCHE);
+        PositionHash keyHash = keyHash(values, AVALANCHE_HASHES);
         return RingRule.of(PositionHash.of(HashFunction.XXH32, Space.bits(32)))
-                .withKeyHash(keys)
+                .withKeyHash(keyHash)
                 .withPointRule(new HaproxyPoints(key))
                 .withBoundary(Boundary.NEAREST)
                 .withTie(Tie.FIRST_LISTED);

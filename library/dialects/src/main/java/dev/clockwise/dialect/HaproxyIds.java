@@ -41,9 +41,8 @@ final class HaproxyIds {
                 throw new RefusedNodeException(
                         node,
                         SERVER_ID,
-                        "serverId of node " + node.quotedId()
-                                + " must be an integer from 1 to " + Integer.MAX_VALUE + " (was \"" + explicitId
-                                + "\"): give it the server's id; nothing was built");
+                        "serverId of node " + node.quotedId() + " must be an integer from 1 to " + Integer.MAX_VALUE
+                                + " (was \"" + explicitId + "\"): set it to the server's id; nothing was built");
             }
             ids.put(node.id(), Integer.valueOf(explicitId));
             if (!usedIds.add(Integer.valueOf(explicitId))) {
@@ -63,7 +62,7 @@ final class HaproxyIds {
                             Listing.ORDER,
                             "node " + node.quotedId()
                                     + " must have order or serverId, because HAProxy numbers servers by position"
-                                    + " (it has neither): give it one; nothing was built");
+                                    + " (it has neither): set one of them; nothing was built");
                 }
                 while (usedIds.contains(next)) {
                     next++;

@@ -70,11 +70,11 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
 
     private final class SeedPointGenerator implements Maker {
         private final Map<String, Integer> ids;
-        private final LabelTemplate.Speller server;
+        private final LabelTemplate.Speller serverFormatter;
 
         SeedPointGenerator(Topology topology) {
             ids = hashKey.usesId() ? HaproxyIds.of(topology) : Map.of();
-            server = SERVER.speller(topology);
+            serverFormatter = SERVER.speller(topology);
         }
 
         @Override
@@ -115,7 +115,7 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         }
 
         private Matcher address(Node node) {
-            String text = new String(server.text(node), StandardCharsets.UTF_8);
+            String text = new String(serverFormatter.text(node), StandardCharsets.UTF_8);
             Matcher address = ADDRESS.matcher(text);
             if (!address.matches()) {
                 throw missingAttribute(

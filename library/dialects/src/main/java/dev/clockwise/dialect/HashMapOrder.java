@@ -51,10 +51,10 @@ final class HashMapOrder {
      * @throws IllegalArgumentException if a socket address is neither IPv4 nor unresolved
      */
     static List<Node> of(List<Node> listed) {
-        LabelTemplate.Speller socket = SOCKET.speller(Topology.of(listed.toArray(Node[]::new)));
+        LabelTemplate.Speller socketFormatter = SOCKET.speller(Topology.of(listed.toArray(Node[]::new)));
         Map<Key, List<Node>> map = new HashMap<>();
         for (Node node : listed) {
-            String text = new String(socket.text(node), StandardCharsets.UTF_8);
+            String text = new String(socketFormatter.text(node), StandardCharsets.UTF_8);
             Key key = new Key(text, hashOfList(node, text));
             List<Node> nodesWithKey = map.getOrDefault(key, new ArrayList<>());
             nodesWithKey.add(node);

@@ -8,7 +8,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotTableRule;
 import java.util.List;
 
-/** The dialect for Hazelcast's mapping of keys to partitions. */
+/** Defines the dialect (compatible placement rule) for Hazelcast's mapping of keys to partitions. */
 final class Hazelcast {
 
     private Hazelcast() {}

@@ -11,7 +11,10 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RankedRule;
 import java.util.List;
 
-/** The dialect for Apache Ignite's mapping of keys to partitions and partitions to nodes. */
+/**
+ * Defines the dialect (compatible placement rule) for Apache Ignite's mapping of keys to partitions and partitions to
+ * nodes.
+ */
 final class Ignite {
 
     private static final int MAX_PARTITIONS = 65_000;

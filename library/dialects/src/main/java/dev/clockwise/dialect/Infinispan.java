@@ -7,7 +7,7 @@ import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
 
-/** The dialect for Infinispan's mapping of keys to segments. */
+/** Defines the dialect (compatible placement rule) for Infinispan's mapping of keys to segments. */
 final class Infinispan {
 
     private Infinispan() {}

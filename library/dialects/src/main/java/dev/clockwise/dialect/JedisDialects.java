@@ -14,7 +14,10 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import java.util.List;
 
-/** The dialect for ShardedJedis, which was part of the Jedis Redis client up to version 3. */
+/**
+ * Defines the dialect (compatible placement rule) for ShardedJedis, which was part of the Jedis Redis client up to
+ * version 3.
+ */
 final class JedisDialects {
 
     private static final int POINTS = 160;
@@ -51,7 +54,7 @@ final class JedisDialects {
     }
 
     private static PlacementRule ring(Values values) {
-        PositionHash hash = values.is("hash", "MD5") ? KeyHashes.MD5_WORD : MURMUR;
+        PositionHash hash = values.is("hash", "MD5") ? KeyHashes.KETAMA_MD5 : MURMUR;
         return RingRule.of(hash)
                 .withTag(values.is("keyTagPattern", "none") ? null : KEY_TAG)
                 .withLabel(LabelTemplate.firstOf("{name}*{i}", "SHARD-{index}-NODE-{i}"))

@@ -8,7 +8,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** The dialect for the Apache Kafka producer's partitioning of keyed records. */
+/** Defines the dialect (compatible placement rule) for the Apache Kafka producer's partitioning of keyed records. */
 final class Kafka {
 
     private Kafka() {}

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class KeyHashes {
 
     /** Ketama's MD5: the first four digest bytes, little-endian. */
-    static final PositionHash MD5_WORD =
+    static final PositionHash KETAMA_MD5 =
             PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32));
 
     /** Bits 16 to 30 of CRC-32. */
@@ -75,9 +75,9 @@ final class KeyHashes {
 
     private KeyHashes() {}
 
-    /** Returns a 32-bit position hash that uses the whole digest, except for MD5, which uses {@link #MD5_WORD}. */
+    /** Returns a 32-bit position hash that uses the whole digest, except for MD5, which uses {@link #KETAMA_MD5}. */
     static PositionHash of(HashFunction function) {
-        return function == HashFunction.MD5 ? MD5_WORD : PositionHash.of(function, Space.bits(32));
+        return function == HashFunction.MD5 ? KETAMA_MD5 : PositionHash.of(function, Space.bits(32));
     }
 
     /** Builds an ordered map from alternating names and hash functions. */

@@ -67,21 +67,21 @@ record LabelRendezvous(
 
     @Override
     public BigDecimal weight(Node node) {
-        return BigDecimal.valueOf(count(node));
+        return BigDecimal.valueOf(labelCount(node));
     }
 
-    private long count(Node node) {
+    private long labelCount(Node node) {
         return labels == LabelCount.ONE ? 1 : IntegerWeight.of(node);
     }
 
     @Override
     public Ranker ranker(List<Node> listed) {
-        LabelTemplate.Speller speller = label.speller(Topology.of(listed.toArray(Node[]::new)));
+        LabelTemplate.Speller formatter = label.speller(Topology.of(listed.toArray(Node[]::new)));
         byte[][][] nodeLabels = new byte[listed.size()][][];
         for (int i = 0; i < nodeLabels.length; i++) {
             Node node = listed.get(i);
-            nodeLabels[i] = IntStream.range(0, Math.toIntExact(count(node)))
-                    .mapToObj(index -> speller.text(node, index))
+            nodeLabels[i] = IntStream.range(0, Math.toIntExact(labelCount(node)))
+                    .mapToObj(index -> formatter.text(node, index))
                     .toArray(byte[][]::new);
         }
         Integer[] order = IntStream.range(0, nodeLabels.length).boxed().toArray(Integer[]::new);

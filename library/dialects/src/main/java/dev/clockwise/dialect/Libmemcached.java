@@ -12,7 +12,10 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for libmemcached, which many languages' clients wrap, and for the original libketama. */
+/**
+ * Defines the dialects (compatible placement rules) for libmemcached, which many languages' clients wrap, and for the
+ * original libketama.
+ */
 final class Libmemcached {
 
     /** The number of points per server in the unweighted ring. */
@@ -89,7 +92,7 @@ final class Libmemcached {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> md5Ring("{server:long}-{i}", KeyHashes.MD5_WORD)
+                        values -> md5Ring("{server:long}-{i}", KeyHashes.KETAMA_MD5)
                                 .withCount(RoundedPointCount.SHARE_MIXED)));
     }
 
@@ -108,10 +111,10 @@ final class Libmemcached {
     }
 
     private static PlacementRule ketama(Values values) {
-        PositionHash points = values.is("pointHash", "")
+        PositionHash pointHash = values.is("pointHash", "")
                 ? keyHash(values)
                 : KeyHashes.get(KeyHashes.LIBHASHKIT, values.get("pointHash"));
-        return new WeightSwitchRule(unweighted(LABEL, keyHash(values), points), weighted(LABEL, keyHash(values)));
+        return new WeightSwitchRule(unweighted(LABEL, keyHash(values), pointHash), weighted(LABEL, keyHash(values)));
     }
 
     private static PlacementRule spy(Values values) {
@@ -122,25 +125,25 @@ final class Libmemcached {
                 : new WeightSwitchRule(unweighted(label, keyHash(values), keyHash(values)), weighted);
     }
 
-    private static RingRule unweighted(String label, PositionHash keys, PositionHash points) {
-        return RingRule.of(points)
-                .withKeyHash(keys)
+    private static RingRule unweighted(String label, PositionHash keyHash, PositionHash pointHash) {
+        return RingRule.of(pointHash)
+                .withKeyHash(keyHash)
                 .withLabel(label)
                 .withPoints(UNWEIGHTED_POINTS)
                 .withCount(WeightCount.FIXED)
                 .withTie(Tie.FIRST_LISTED);
     }
 
-    static RingRule weighted(String label, PositionHash keys) {
-        return md5Ring(label, keys).withCount(RoundedPointCount.SHARE_SINGLE);
+    static RingRule weighted(String label, PositionHash keyHash) {
+        return md5Ring(label, keyHash).withCount(RoundedPointCount.SHARE_SINGLE);
     }
 
     /**
      * Creates a ketama ring with four MD5 points per label and a base of {@value #WEIGHTED_POINTS} points per server.
      */
-    static RingRule md5Ring(String label, PositionHash keys) {
-        return RingRule.of(KeyHashes.MD5_WORD)
-                .withKeyHash(keys)
+    static RingRule md5Ring(String label, PositionHash keyHash) {
+        return RingRule.of(KeyHashes.KETAMA_MD5)
+                .withKeyHash(keyHash)
                 .withPointsPerLabel(4)
                 .withLabel(label)
                 .withPoints(WEIGHTED_POINTS)

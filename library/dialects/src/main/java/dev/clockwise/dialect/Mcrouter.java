@@ -12,7 +12,10 @@ import dev.clockwise.placement.RankedRule;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** Dialects for mcrouter. The hashed key is the routing part (everything before "|#|") followed by the route's salt. */
+/**
+ * Defines the dialects (compatible placement rules) for mcrouter. The hashed key is the routing part (everything before
+ * "|#|") followed by the route's salt.
+ */
 final class Mcrouter {
 
     private static final PositionHash KEY_HASH = PositionHash.of(DialectHashes.MURMUR64A_SEED_F9F198EF, Space.BITS_64);

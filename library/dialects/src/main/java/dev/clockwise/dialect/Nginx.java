@@ -16,7 +16,7 @@ import dev.clockwise.placement.Tie;
 import java.util.List;
 
 /**
- * Dialects for the {@code hash} directive of an nginx upstream.
+ * Defines the dialects (compatible placement rules) for the {@code hash} directive of an nginx upstream.
  *
  * <p>nginx falls back to round robin, which is not reproduced, for an empty key and after 21 attempts that hit down
  * servers. In the ring, a down server is modeled with weight 0, so its keys go to the next point. One difference

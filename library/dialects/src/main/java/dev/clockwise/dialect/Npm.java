@@ -20,22 +20,22 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for Node.js packages from npm. */
+/** Defines the dialects (compatible placement rules) for Node.js packages from npm. */
 final class Npm {
 
     private static final Space SPACE_32 = Space.bits(32);
 
-    private static final PositionHash SHA1_WORD =
+    private static final PositionHash SHA1_32 =
             PositionHash.of(HashFunction.SHA1, DigestCut.first(4).littleEndian(), SPACE_32);
 
     private static final PositionHash NODE_HASHRING =
             PositionHash.of(DialectHashes.MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF, SPACE_32);
 
-    private static final PositionHash MD5_WHOLE = PositionHash.of(HashFunction.MD5, Space.bits(128));
+    private static final PositionHash MD5_128 = PositionHash.of(HashFunction.MD5, Space.bits(128));
 
     private static final PositionHash JUMPHASH = PositionHash.of(HashFunction.SHA1, DigestCut.first(8), Space.bits(64));
 
-    private static final HashTag SKIPS_EMPTY = new HashTag('{', '}', HashTag.Empty.SKIPPED);
+    private static final HashTag CLUSTER_KEY_SLOT_TAG = new HashTag('{', '}', HashTag.Empty.SKIPPED);
 
     private Npm() {}
 
@@ -71,7 +71,7 @@ final class Npm {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> Libmemcached.md5Ring("{server:short}-{i}", KeyHashes.MD5_WORD)
+                        values -> Libmemcached.md5Ring("{server:short}-{i}", KeyHashes.KETAMA_MD5)
                                 .withCount(RoundedPointCount.SHARE_DOUBLE)),
                 new Dialect(
                         "npm-ketama",
@@ -100,7 +100,7 @@ final class Npm {
                         Proof.RUN,
                         List.of(Parameter.number("replicas", "points per server", 160)),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> unweightedRing(MD5_WHOLE, values.number("replicas"))
+                        values -> unweightedRing(MD5_128, values.number("replicas"))
                                 .withLabel("{server}:{i}")
                                 .withTie(Tie.LAST_LISTED)),
                 new Dialect(
@@ -120,7 +120,7 @@ final class Npm {
                         Proof.RUN,
                         List.of(),
                         List.of(),
-                        values -> new SlotTableRule(PositionHash.REDIS_CLUSTER.withTag(SKIPS_EMPTY))),
+                        values -> new SlotTableRule(PositionHash.REDIS_CLUSTER.withTag(CLUSTER_KEY_SLOT_TAG))),
                 new Dialect(
                         "npm-jumphash",
                         "npm jumphash 0.2, with string keys",
@@ -134,7 +134,7 @@ final class Npm {
 
     private static PlacementRule hashring(Values values) {
         int replicas = values.number("replicas");
-        return RingRule.of(values.is("algorithm", "md5") ? KeyHashes.MD5_WORD : SHA1_WORD)
+        return RingRule.of(values.is("algorithm", "md5") ? KeyHashes.KETAMA_MD5 : SHA1_32)
                 .withPointsPerLabel(replicas)
                 .withLabel(values.is("defaultPort", "none") ? "{server}-{i}" : "{server:short}-{i}")
                 .withPoints((int) Math.min((long) replicas * values.number("vnodeCount"), RingRule.LARGEST_MAX_POINTS))

@@ -20,7 +20,7 @@ import dev.clockwise.placement.Tie;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The dialect for the {@code ConsistentHash} class of Apache Pekko and Akka. */
+/** Defines the dialect (compatible placement rule) for the {@code ConsistentHash} class of Apache Pekko and Akka. */
 final class Pekko {
 
     private static final String NAME = "name";
@@ -74,7 +74,7 @@ final class Pekko {
 
                 @Override
                 public void make(Node node, int count, Consumer<Position> consumer) {
-                    Utf8 text = Utf8.of(text(node));
+                    Utf8 text = Utf8.of(nodeName(node));
                     int hash = (int) DialectHashes.MURMUR3_DRAFT_32_UTF16.number(text.bytes(), 0, text.length());
                     for (int i = 0; i < count; i++) {
                         int signed = Murmur3Draft.scalaPair(hash, i + 1);
@@ -84,12 +84,12 @@ final class Pekko {
 
                 @Override
                 public String name(Node node, int index) {
-                    return text(node) + " virtual node " + (index + 1);
+                    return nodeName(node) + " virtual node " + (index + 1);
                 }
             };
         }
 
-        private static String text(Node node) {
+        private static String nodeName(Node node) {
             String name = node.attribute(NAME);
             return name == null ? node.id() : name;
         }

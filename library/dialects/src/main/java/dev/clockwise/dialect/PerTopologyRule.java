@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A rule that is constructed separately for each topology, for dialects in which drained nodes also affect placement.
+ * A rule that is constructed separately for each topology. Used to reproduce systems in which drained nodes also affect
+ * placement.
  *
  * @param canonicalOptions the topology-independent description used in fingerprints
  * @param factory creates the rule for a topology

@@ -14,7 +14,7 @@ import dev.clockwise.placement.TableRule;
 import dev.clockwise.placement.Tie;
 import java.util.List;
 
-/** Dialects for Perl's Cache::Memcached and Cache::Memcached::Fast. */
+/** Defines the dialects (compatible placement rules) for Perl's Cache::Memcached and Cache::Memcached::Fast. */
 final class Perl {
 
     private static final TableRule MODULO = new TableRule(KeyHashes.CRC15, ListFill.BY_WEIGHT);

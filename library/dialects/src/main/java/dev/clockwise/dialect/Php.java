@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Dialects for PHP's memcache extension and the Predis Redis client. The memcached extension uses the libmemcached
- * dialects.
+ * Defines the dialects (compatible placement rules) for PHP's memcache extension and the Predis Redis client. The
+ * memcached extension uses the libmemcached dialects.
  */
 final class Php {
 
@@ -70,7 +70,7 @@ final class Php {
 
     private static PlacementRule predis(Values values) {
         RingRule ring = values.is("distributor", "KetamaRing")
-                ? RingRule.of(KeyHashes.MD5_WORD)
+                ? RingRule.of(KeyHashes.KETAMA_MD5)
                         .withPointsPerLabel(4)
                         .withLabel("{server}-{i}")
                         .withPoints(160)

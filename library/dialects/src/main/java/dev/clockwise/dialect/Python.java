@@ -18,14 +18,16 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for the Python packages pymemcache, python-memcached and uhashring. */
+/**
+ * Defines the dialects (compatible placement rules) for the Python packages pymemcache, python-memcached and uhashring.
+ */
 final class Python {
 
     private static final PositionHash PYMEMCACHE_HASH = KeyHashes.of(DialectHashes.MURMUR3_32_CODE_POINT_LOW_BYTES);
 
     private static final LabelTemplate PYMEMCACHE_LABEL = LabelTemplate.firstOf("{unix}-", "{server:long}-");
 
-    private static final PositionHash MD5_WHOLE = PositionHash.of(HashFunction.MD5, Space.bits(128));
+    private static final PositionHash MD5_128 = PositionHash.of(HashFunction.MD5, Space.bits(128));
 
     private Python() {}
 
@@ -75,8 +77,8 @@ final class Python {
 
     private static PlacementRule uhashring(Values values) {
         RingRule ring = values.is("hashFn", "ketama")
-                ? RingRule.of(KeyHashes.MD5_WORD).withPointsPerLabel(4).withCount(WeightCount.SHARE)
-                : RingRule.of(MD5_WHOLE);
+                ? RingRule.of(KeyHashes.KETAMA_MD5).withPointsPerLabel(4).withCount(WeightCount.SHARE)
+                : RingRule.of(MD5_128);
         return ring.withLabel("{server}-{i}")
                 .withPoints(160)
                 .withBoundary(Boundary.STRICTLY_AFTER)

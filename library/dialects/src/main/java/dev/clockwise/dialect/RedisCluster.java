@@ -8,8 +8,8 @@ import dev.clockwise.placement.TableRule;
 import java.util.List;
 
 /**
- * Dialects for Redis Cluster, with slots either listed by the nodes or divided as {@code redis-cli} does for a new
- * cluster.
+ * Defines the dialects (compatible placement rules) for Redis Cluster, with slots either listed by the nodes or divided
+ * as {@code redis-cli} does for a new cluster.
  */
 final class RedisCluster {
 

@@ -13,7 +13,7 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for the Ruby clients Dalli (memcached) and redis-rb (Redis). */
+/** Defines the dialects (compatible placement rules) for the Ruby clients Dalli (memcached) and redis-rb (Redis). */
 final class Ruby {
 
     private static final int POINTS = 160;

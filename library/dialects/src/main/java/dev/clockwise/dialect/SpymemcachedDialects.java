@@ -12,7 +12,7 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for spymemcached, a Java memcached client. */
+/** Defines the dialects (compatible placement rules) for spymemcached, a Java memcached client. */
 final class SpymemcachedDialects {
 
     private static final int POINTS = 160;
@@ -55,7 +55,7 @@ final class SpymemcachedDialects {
         String label = values.is("format", "LIBMEMCACHED") ? "{host:short}-{i}" : "{socket:bare}-{i}";
         boolean weighted = values.is("weights", "given");
         RingRule ring = weighted || values.is("hash", "KETAMA_HASH")
-                ? RingRule.of(KeyHashes.MD5_WORD).withKeyHash(hash).withPointsPerLabel(4)
+                ? RingRule.of(KeyHashes.KETAMA_MD5).withKeyHash(hash).withPointsPerLabel(4)
                 : RingRule.of(hash);
         return ring.withLabel(label)
                 .withPoints(POINTS)

@@ -11,7 +11,7 @@ import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
 
-/** Dialects for twemproxy (nutcracker). */
+/** Defines the dialects (compatible placement rules) for twemproxy (nutcracker). */
 final class Twemproxy {
 
     private static final LabelTemplate LABEL = LabelTemplate.firstOf("{name}-{i}", "{unix}:-{i}", "{server:short}-{i}");

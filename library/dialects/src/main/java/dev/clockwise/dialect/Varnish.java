@@ -16,8 +16,8 @@ import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
 /**
- * The dialect for Varnish's shard director, assuming that all backends are healthy and that warmup and rampup are
- * disabled.
+ * Defines the dialect (compatible placement rule) for Varnish's shard director, assuming that all backends are healthy
+ * and that warmup and rampup are disabled.
  */
 final class Varnish {
 

@@ -17,7 +17,9 @@ import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
 
-/** Dialects for the session locators of xmemcached, a Java memcached client. */
+/**
+ * Defines the dialects (compatible placement rules) for the session locators of xmemcached, a Java memcached client.
+ */
 final class XmemcachedDialects {
 
     private static final int POINTS = 160;
@@ -114,10 +116,10 @@ final class XmemcachedDialects {
 
     private static PlacementRule ketama(Values values) {
         boolean gwhalin = values.is("compatibility", "gwhalin");
-        PositionHash keys = gwhalin ? KeyHashes.MD5_WORD : hash(values);
+        PositionHash keyHash = gwhalin ? KeyHashes.KETAMA_MD5 : hash(values);
         // ELECTION_HASH is also MD5, but only KETAMA_HASH takes four points from each digest.
         boolean splitsDigest = gwhalin || values.is("hash", "KETAMA_HASH");
-        RingRule ring = RingRule.of(keys).withPointsPerLabel(splitsDigest ? 4 : 1);
+        RingRule ring = RingRule.of(keyHash).withPointsPerLabel(splitsDigest ? 4 : 1);
         String label = gwhalin
                 ? "{host}:{port}-{i}"
                 : values.is("compatibility", "cwNginxUpstreamConsistent") ? "{ip:short}-{i}" : "{socket}-{i}";

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Collects candidate changes to the left topology, discarding those that produce an invalid topology. Not thread-safe.
+ * Collects candidate changes to the left of two compared topologies, discarding changes that produce an invalid
+ * topology. Not thread-safe.
  */
 final class CandidateChanges {
 

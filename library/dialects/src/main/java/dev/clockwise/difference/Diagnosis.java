@@ -67,7 +67,7 @@ public record Diagnosis(
      * @param keys hundreds or thousands of sample keys, used if an exact comparison is impossible
      */
     public static Diagnosis of(Topology left, Topology right, List<byte[]> keys) {
-        return new Search(left, right, keys).diagnosis();
+        return new Search(left, right, keys).run();
     }
 
     /**
@@ -83,7 +83,9 @@ public record Diagnosis(
     public static Diagnosis of(Topology left, List<byte[]> keys, List<String> owners) {
         List<Cause> causes = List.of();
         if (keys.size() >= LEAST_OWNERS && !matchesOwners(left, keys, owners)) {
-            causes = Stream.concat(ParameterChanges.choices(left).stream(), ParameterChanges.dialects(left).stream())
+            causes = Stream.concat(
+                            ParameterChanges.alternativeValues(left).stream(),
+                            ParameterChanges.alternativeDialects(left).stream())
                     .filter(change -> matchesOwners(change.changed(), keys, owners))
                     .limit(1)
                     .map(change -> new Cause(change, Share.of(0, keys.size()), false))
@@ -116,7 +118,7 @@ public record Diagnosis(
             return List.of();
         }
         boolean identical = new TopologyComparer(TrialKeys.plain().keys().subList(0, SAMPLE_KEYS))
-                .compare(topology, NodeChanges.withServers(topology))
+                .compare(topology, NodeChanges.withServersFromAddresses(topology))
                 .filter(remaining -> remaining.share().isZero())
                 .isPresent();
         return identical ? List.of() : nodes;
@@ -148,13 +150,13 @@ public record Diagnosis(
             comparer.cache(right);
         }
 
-        Diagnosis diagnosis() {
+        Diagnosis run() {
             Topology originalLeft = left;
             Topology originalRight = right;
             Disagreement remaining = comparer.compare(left, right).orElse(new Disagreement(Share.of(1, 1), false));
             boolean searching = true;
             while (searching && causes.size() < MAX_CAUSES) {
-                Trial best = best(remaining);
+                Trial best = findBestTrial(remaining);
                 if (best != null) {
                     causes.add(best.cause());
                     apply(best.change);
@@ -164,7 +166,7 @@ public record Diagnosis(
             }
             boolean fullyExplained = !causes.isEmpty() && remaining.share().isZero();
             Optional<Change> setting = fullyExplained && causes.size() == 1
-                    ? setting(causes.get(0).change(), originalLeft, originalRight)
+                    ? findEquivalentParameterChange(causes.get(0).change(), originalLeft, originalRight)
                     : Optional.empty();
             String leftKind = ChangeText.kind(left.rule().resolve(left));
             String rightKind = ChangeText.kind(right.rule().resolve(right));
@@ -172,7 +174,7 @@ public record Diagnosis(
             return new Diagnosis(
                     causes,
                     setting,
-                    fullyExplained ? List.of() : parts(),
+                    fullyExplained ? List.of() : measureRemainingDifferences(),
                     sameKind ? "" : leftKind,
                     sameKind ? "" : rightKind);
         }
@@ -186,23 +188,24 @@ public record Diagnosis(
             }
         }
 
-        private @Nullable Trial best(Disagreement before) {
-            Trial trial = best(candidateChanges(left, right), before);
+        private @Nullable Trial findBestTrial(Disagreement before) {
+            Trial trial = findBestTrial(candidateChanges(left, right), before);
             if (trial != null && trial.remaining.share().isZero()) {
                 return trial;
             }
-            Trial settingTrial = best(settings(left, right), before);
-            return settingTrial == null
-                            || (trial != null && trial.remaining.share().compareTo(settingTrial.remaining.share()) <= 0)
+            Trial parameterTrial = findBestTrial(parameterChanges(left, right), before);
+            return parameterTrial == null
+                            || (trial != null
+                                    && trial.remaining.share().compareTo(parameterTrial.remaining.share()) <= 0)
                     ? trial
-                    : settingTrial;
+                    : parameterTrial;
         }
 
         /**
          * Returns the first change that gives an exact match, or else the best change that at least halves the
          * disagreement, or null.
          */
-        private @Nullable Trial best(List<Change> changes, Disagreement before) {
+        private @Nullable Trial findBestTrial(List<Change> changes, Disagreement before) {
             Trial best = null;
             for (Change change : changes) {
                 Trial trial = evaluate(change);
@@ -226,14 +229,15 @@ public record Diagnosis(
                     .orElse(null);
         }
 
-        private Optional<Change> setting(Change cause, Topology originalLeft, Topology originalRight) {
+        private Optional<Change> findEquivalentParameterChange(
+                Change cause, Topology originalLeft, Topology originalRight) {
             if (DIRECTLY_CONFIGURABLE.contains(cause.aspect())) {
                 return Optional.empty();
             }
             left = originalLeft;
             right = originalRight;
             Disagreement before = new Disagreement(Share.of(1, 1), false);
-            return Optional.ofNullable(best(settings(left, right), before))
+            return Optional.ofNullable(findBestTrial(parameterChanges(left, right), before))
                     .filter(trial -> trial.remaining.share().isZero())
                     .map(Trial::change);
         }
@@ -242,7 +246,7 @@ public record Diagnosis(
          * Measures each remaining difference in isolation, by applying it to the right topology and comparing with the
          * original.
          */
-        private List<Cause> parts() {
+        private List<Cause> measureRemainingDifferences() {
             List<Cause> parts = new ArrayList<>();
             Set<String> names = new HashSet<>();
             for (Change change : candidateChanges(right, left)) {
@@ -269,9 +273,9 @@ public record Diagnosis(
             return changes;
         }
 
-        private static List<Change> settings(Topology from, Topology to) {
-            List<Change> changes = new ArrayList<>(ParameterChanges.settings(from, to));
-            ParameterChanges.settings(to, from).forEach(change -> changes.add(change.flipped()));
+        private static List<Change> parameterChanges(Topology from, Topology to) {
+            List<Change> changes = new ArrayList<>(ParameterChanges.towardOtherRule(from, to));
+            ParameterChanges.towardOtherRule(to, from).forEach(change -> changes.add(change.flipped()));
             return changes;
         }
     }

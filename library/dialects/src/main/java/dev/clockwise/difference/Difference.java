@@ -69,18 +69,18 @@ public record Difference(Share share, Optional<FirstPosition> first) {
     /** Compares arcs without building flows, because a diagnosis compares large rings many times. */
     private static Difference between(Arcs left, Arcs right, NodeMatch match, KeyMeasure measure) {
         int[] leftIndexes = matchIndexes(left, right, match);
-        KeyMeasure.Tally tally = measure.tally();
+        KeyMeasure.Tally differingPositions = measure.tally();
         List<FirstPosition> first = new ArrayList<>(1);
         ArcSweep.forEach(left, right, (leftCell, rightCell, from, to) -> {
             if (leftIndexes[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
-                tally.add(from, to);
+                differingPositions.add(from, to);
                 // Do not report a position that a narrow hash can never produce.
-                if (first.isEmpty() && !tally.share().isZero()) {
+                if (first.isEmpty() && !differingPositions.share().isZero()) {
                     first.add(new FirstPosition(from, left.owner(leftCell), right.owner(rightCell)));
                 }
             }
         });
-        return new Difference(tally.share(), first.stream().findFirst());
+        return new Difference(differingPositions.share(), first.stream().findFirst());
     }
 
     /** Maps each right node index to the index of the matching left node, or -1. */

@@ -117,7 +117,8 @@ final class NodeChanges {
     }
 
     private void addWeightChange() {
-        List<Node> mismatched = differing((node, counterpart) -> node.weight().compareTo(counterpart.weight()) != 0);
+        List<Node> mismatched =
+                findMismatches((node, counterpart) -> node.weight().compareTo(counterpart.weight()) != 0);
         if (mismatched.isEmpty()) {
             return;
         }
@@ -151,7 +152,7 @@ final class NodeChanges {
     }
 
     private void addOrderChanges() {
-        List<Node> mismatched = differing((node, counterpart) ->
+        List<Node> mismatched = findMismatches((node, counterpart) ->
                 !Objects.equals(node.attribute(Listing.ORDER), counterpart.attribute(Listing.ORDER)));
         boolean idsDiffer = counterparts.entrySet().stream()
                 .anyMatch(pair -> !pair.getKey().id().equals(pair.getValue().id()));
@@ -203,7 +204,7 @@ final class NodeChanges {
         });
         names.remove(Listing.ORDER);
         for (String name : names) {
-            List<Node> mismatched = differing(
+            List<Node> mismatched = findMismatches(
                     (node, counterpart) -> !Objects.equals(node.attribute(name), counterpart.attribute(name)));
             if (!mismatched.isEmpty()) {
                 Node first = mismatched.get(0);
@@ -226,7 +227,7 @@ final class NodeChanges {
     }
 
     private void addServerFromAddressChange() {
-        Topology changed = withServers(left);
+        Topology changed = withServersFromAddresses(left);
         if (changed.nodes().equals(left.nodes())) {
             return;
         }
@@ -250,7 +251,7 @@ final class NodeChanges {
     }
 
     /** Returns a copy in which each node without a {@code server} attribute uses its address for it. */
-    static Topology withServers(Topology topology) {
+    static Topology withServersFromAddresses(Topology topology) {
         return mapNodes(
                 topology,
                 node -> NodeMatch.hasOtherAddress(node)
@@ -260,7 +261,7 @@ final class NodeChanges {
 
     /** Proposes copying the id, address and identity attributes if matching nodes have different ids. */
     private void addNameChanges() {
-        List<Node> mismatched = differing((node, counterpart) -> !node.id().equals(counterpart.id()));
+        List<Node> mismatched = findMismatches((node, counterpart) -> !node.id().equals(counterpart.id()));
         if (mismatched.isEmpty()) {
             return;
         }
@@ -301,7 +302,8 @@ final class NodeChanges {
     }
 
     private void addPointChange() {
-        List<Node> mismatched = differing((node, counterpart) -> !node.points().equals(counterpart.points()));
+        List<Node> mismatched =
+                findMismatches((node, counterpart) -> !node.points().equals(counterpart.points()));
         if (mismatched.isEmpty()) {
             return;
         }
@@ -328,7 +330,7 @@ final class NodeChanges {
                         : "");
     }
 
-    private List<Node> differing(BiPredicate<Node, Node> differ) {
+    private List<Node> findMismatches(BiPredicate<Node, Node> differ) {
         return counterparts.entrySet().stream()
                 .filter(pair -> differ.test(pair.getKey(), pair.getValue()))
                 .map(Map.Entry::getKey)

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Proposes changes to the left topology's dialect or its parameters. */
+/**
+ * Proposes changes to the dialect (another system's placement rule) of the left of two compared topologies, or to the
+ * dialect's parameters.
+ */
 final class ParameterChanges {
 
     private ParameterChanges() {}
@@ -52,7 +55,7 @@ final class ParameterChanges {
     /**
      * Returns parameter changes that might make {@code changed} match a topology that does not use the same dialect.
      */
-    static List<Change> settings(Topology changed, Topology other) {
+    static List<Change> towardOtherRule(Topology changed, Topology other) {
         CandidateChanges candidates = new CandidateChanges();
         if (changed.rule() instanceof DialectRule from && !haveSameDialect(changed, other)) {
             Optional<PositionHash> targetHash = keyHash(other);
@@ -67,8 +70,9 @@ final class ParameterChanges {
                                 ChangeText.orNone(after),
                                 () -> {
                                     Topology updated = withParameter(changed, from, parameter, after);
-                                    Optional<PositionHash> keys = keyHash(updated);
-                                    boolean isPlausible = keys.equals(targetHash) || keys.equals(keyHash(changed));
+                                    Optional<PositionHash> updatedHash = keyHash(updated);
+                                    boolean isPlausible =
+                                            updatedHash.equals(targetHash) || updatedHash.equals(keyHash(changed));
                                     if (!isPlausible) {
                                         throw new IllegalArgumentException("the key hash matches neither side");
                                     }
@@ -82,7 +86,7 @@ final class ParameterChanges {
     }
 
     /** Returns a change for every alternative value of each enumerated parameter. */
-    static List<Change> choices(Topology topology) {
+    static List<Change> alternativeValues(Topology topology) {
         CandidateChanges candidates = new CandidateChanges();
         if (topology.rule() instanceof DialectRule from) {
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
@@ -103,7 +107,7 @@ final class ParameterChanges {
     }
 
     /** Returns a change to every dialect, with default parameters or one non-default value. */
-    static List<Change> dialects(Topology topology) {
+    static List<Change> alternativeDialects(Topology topology) {
         CandidateChanges candidates = new CandidateChanges();
         String before = topology.rule().type();
         for (Dialect dialect : Dialects.all()) {

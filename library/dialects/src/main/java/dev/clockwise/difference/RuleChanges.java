@@ -56,11 +56,11 @@ final class RuleChanges {
                     Aspect.BOUNDARY,
                     from.boundary() + " (" + from.boundary().words() + ")",
                     to.boundary() + " (" + to.boundary().words() + ")",
-                    topology(() -> from.withBoundary(to.boundary())));
+                    leftWithRule(() -> from.withBoundary(to.boundary())));
         }
         if (from.tie() != to.tie()) {
             candidates.add(
-                    Aspect.TIE, from.tie().toString(), to.tie().toString(), topology(() -> from.withTie(to.tie())));
+                    Aspect.TIE, from.tie().toString(), to.tie().toString(), leftWithRule(() -> from.withTie(to.tie())));
         }
         if (from.hasLabels() && to.hasLabels()) {
             compareLabels(from, to);
@@ -70,9 +70,9 @@ final class RuleChanges {
                     Aspect.POINT_RULE,
                     from.pointRule().canonical(),
                     to.pointRule().canonical(),
-                    topology(() -> from.withPointRule(to.pointRule())));
+                    leftWithRule(() -> from.withPointRule(to.pointRule())));
         }
-        keys(from, to);
+        compareRingKeyHashes(from, to);
         compareHashes(from, to);
     }
 
@@ -88,7 +88,7 @@ final class RuleChanges {
                         Aspect.SPELLING,
                         "labels such as " + before.get() + " (" + from.label() + ")",
                         "labels such as " + after.get() + " (" + to.label() + ")",
-                        topology(() -> from.withLabel(to.label())));
+                        leftWithRule(() -> from.withLabel(to.label())));
                 return;
             }
         }
@@ -119,12 +119,13 @@ final class RuleChanges {
                             .distinct()
                             .count()
                     <= 1;
-            boolean ignored = !equalWeights && (from.count() == WeightCount.FIXED || to.count() == WeightCount.FIXED);
+            boolean oneSideIgnoresWeights =
+                    !equalWeights && (from.count() == WeightCount.FIXED || to.count() == WeightCount.FIXED);
             candidates.add(
-                    ignored ? Aspect.WEIGHTS : Aspect.ROUNDING,
-                    ignored ? describeWeights(from) : describePointCount(left, from),
-                    ignored ? describeWeights(to) : describePointCount(right, to),
-                    topology(() -> from.withCount(to.count())));
+                    oneSideIgnoresWeights ? Aspect.WEIGHTS : Aspect.ROUNDING,
+                    oneSideIgnoresWeights ? describeWeights(from) : describePointCount(left, from),
+                    oneSideIgnoresWeights ? describeWeights(to) : describePointCount(right, to),
+                    leftWithRule(() -> from.withCount(to.count())));
         }
         int size = from.pointHash().cut().bytes();
         int labelsBefore = from.points() / from.pointsPerLabel();
@@ -134,20 +135,21 @@ final class RuleChanges {
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() * size + " bytes of each digest",
                     to.pointsPerLabel() * size + " bytes of each digest",
-                    topology(() -> from.withPointsPerLabel(to.pointsPerLabel())
+                    leftWithRule(() -> from.withPointsPerLabel(to.pointsPerLabel())
                             .withPoints(labelsBefore * to.pointsPerLabel())));
             candidates.add(
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() + " points of each of " + labelsBefore + " digests",
                     to.pointsPerLabel() + " points of each of " + labelsAfter + " digests",
-                    topology(() -> from.withPointsPerLabel(to.pointsPerLabel()).withPoints(to.points())));
+                    leftWithRule(
+                            () -> from.withPointsPerLabel(to.pointsPerLabel()).withPoints(to.points())));
         }
         if (from.points() != to.points()) {
             candidates.add(
                     Aspect.POINTS,
                     from.points() + " points",
                     to.points() + " points",
-                    topology(() -> from.withPoints(to.points())));
+                    leftWithRule(() -> from.withPoints(to.points())));
         }
     }
 
@@ -165,7 +167,7 @@ final class RuleChanges {
                 .orElse(ring.count().toString());
     }
 
-    private void keys(RingRule from, RingRule to) {
+    private void compareRingKeyHashes(RingRule from, RingRule to) {
         PositionHash before = from.keyHash();
         PositionHash after = to.keyHash();
         if (before.isSigned() != after.isSigned()) {
@@ -173,13 +175,13 @@ final class RuleChanges {
                     Aspect.SIGN,
                     before.isSigned() ? "signed numbers" : "unsigned numbers",
                     after.isSigned() ? "signed numbers" : "unsigned numbers",
-                    topology(() -> from.withKeyHash(before.withSigned(after.isSigned()))));
+                    leftWithRule(() -> from.withKeyHash(before.withSigned(after.isSigned()))));
         }
         compareKeyHashes(before, after, from::withKeyHash);
     }
 
     private interface RuleFactory {
-        PlacementRule of(PositionHash keys);
+        PlacementRule of(PositionHash keyHash);
     }
 
     /** Proposes changes to the hash tag, tag prefixes, key prefix and hash function. */
@@ -189,28 +191,28 @@ final class RuleChanges {
                     Aspect.TAG,
                     before.tag() == null ? "whole keys" : "the part in " + before.tag(),
                     after.tag() == null ? "whole keys" : "the part in " + after.tag(),
-                    topology(() -> factory.of(before.withTag(after.tag()))));
+                    leftWithRule(() -> factory.of(before.withTag(after.tag()))));
         }
         if (!before.tagPrefixes().equals(after.tagPrefixes())) {
             candidates.add(
                     Aspect.TAG,
                     "tag prefixes " + before.tagPrefixes(),
                     "tag prefixes " + after.tagPrefixes(),
-                    topology(() -> factory.of(before.withTagPrefixes(after.tagPrefixes()))));
+                    leftWithRule(() -> factory.of(before.withTagPrefixes(after.tagPrefixes()))));
         }
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
                     Aspect.PREFIX,
                     ChangeText.orNone(before.prefix()),
                     ChangeText.orNone(after.prefix()),
-                    topology(() -> factory.of(before.withPrefix(after.prefix()))));
+                    leftWithRule(() -> factory.of(before.withPrefix(after.prefix()))));
         }
         if (before.function() != after.function() || !before.cut().equals(after.cut())) {
             candidates.add(
-                    aspect(before, after, Aspect.KEY_HASH),
+                    classifyHashDifference(before, after, Aspect.KEY_HASH),
                     "keys by " + ChangeText.hash(before),
                     "keys by " + ChangeText.hash(after),
-                    topology(() -> factory.of(PositionHash.of(after.function(), after.cut(), before.space())
+                    leftWithRule(() -> factory.of(PositionHash.of(after.function(), after.cut(), before.space())
                             .withTag(before.tag())
                             .withTagPrefixes(before.tagPrefixes())
                             .withPrefix(before.prefix())
@@ -224,42 +226,43 @@ final class RuleChanges {
         boolean pointHashDiffers = from.hasLabels()
                 && to.hasLabels()
                 && (before.function() != after.function() || !before.cut().equals(after.cut()));
-        PositionHash keys = from.keyHash();
+        PositionHash keyHash = from.keyHash();
         if (pointHashDiffers) {
             candidates.add(
-                    aspect(before, after, Aspect.POINT_HASH),
+                    classifyHashDifference(before, after, Aspect.POINT_HASH),
                     "points by " + ChangeText.hash(before),
                     "points by " + ChangeText.hash(after),
-                    topology(() -> withPointHashOf(from, to)));
+                    leftWithRule(() -> withPointHashOf(from, to)));
         }
-        PositionHash keysAfter = to.keyHash();
+        PositionHash keyHashAfter = to.keyHash();
         if (pointHashDiffers
-                && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
+                && (keyHash.function() != keyHashAfter.function()
+                        || !keyHash.cut().equals(keyHashAfter.cut()))) {
             candidates.add(
-                    aspect(before, after, Aspect.HASH),
-                    ChangeText.hash(before) + keys(before, keys),
-                    ChangeText.hash(after) + keys(after, keysAfter),
-                    topology(() -> withPointHashOf(from, to)
-                            .withSpace(keysAfter.space())
-                            .withKeyHash(keysAfter
-                                    .withTag(keys.tag())
-                                    .withTagPrefixes(keys.tagPrefixes())
-                                    .withPrefix(keys.prefix())
-                                    .withSigned(keys.isSigned()))));
+                    classifyHashDifference(before, after, Aspect.HASH),
+                    ChangeText.hash(before) + describeKeyHashIfDifferent(before, keyHash),
+                    ChangeText.hash(after) + describeKeyHashIfDifferent(after, keyHashAfter),
+                    leftWithRule(() -> withPointHashOf(from, to)
+                            .withSpace(keyHashAfter.space())
+                            .withKeyHash(keyHashAfter
+                                    .withTag(keyHash.tag())
+                                    .withTagPrefixes(keyHash.tagPrefixes())
+                                    .withPrefix(keyHash.prefix())
+                                    .withSigned(keyHash.isSigned()))));
         }
-        if (!keys.space().equals(keysAfter.space())) {
+        if (!keyHash.space().equals(keyHashAfter.space())) {
             candidates.add(
                     Aspect.SPACE,
-                    keys.space() + " positions",
-                    keysAfter.space() + " positions",
-                    topology(() -> from.withSpace(keysAfter.space())));
+                    keyHash.space() + " positions",
+                    keyHashAfter.space() + " positions",
+                    leftWithRule(() -> from.withSpace(keyHashAfter.space())));
         }
     }
 
-    private static String keys(PositionHash points, PositionHash keys) {
-        return points.function() == keys.function() && points.cut().equals(keys.cut())
+    private static String describeKeyHashIfDifferent(PositionHash pointHash, PositionHash keyHash) {
+        return pointHash.function() == keyHash.function() && pointHash.cut().equals(keyHash.cut())
                 ? ""
-                : ", keys by " + ChangeText.hash(keys) + ",";
+                : ", keys by " + ChangeText.hash(keyHash) + ",";
     }
 
     /**
@@ -282,30 +285,30 @@ final class RuleChanges {
                         Aspect.ORDER,
                         ChangeText.of(a.order()),
                         ChangeText.of(b.order()),
-                        topology(() -> new TableRule(from.keyHash(), new ListFill(b.order(), a.repeats()))));
+                        leftWithRule(() -> new TableRule(from.keyHash(), new ListFill(b.order(), a.repeats()))));
             }
             if (a.repeats() != b.repeats()) {
                 candidates.add(
                         Aspect.WEIGHTS,
                         describeWeights(a),
                         describeWeights(b),
-                        topology(() -> new TableRule(from.keyHash(), new ListFill(a.order(), b.repeats()))));
+                        leftWithRule(() -> new TableRule(from.keyHash(), new ListFill(a.order(), b.repeats()))));
             }
         } else if (!from.fill().equals(to.fill())) {
             candidates.add(
                     Aspect.TABLE,
                     from.fill().canonical(),
                     to.fill().canonical(),
-                    topology(() -> new TableRule(from.keyHash(), to.fill())));
+                    leftWithRule(() -> new TableRule(from.keyHash(), to.fill())));
         }
         if (from.keyHash().space().equals(to.keyHash().space())) {
-            compareKeyHashes(from.keyHash(), to.keyHash(), keys -> new TableRule(keys, from.fill()));
+            compareKeyHashes(from.keyHash(), to.keyHash(), keyHash -> new TableRule(keyHash, from.fill()));
         } else {
             candidates.add(
                     Aspect.KEY_HASH,
                     "keys by " + from.keyHash(),
                     "keys by " + to.keyHash(),
-                    topology(() -> new TableRule(to.keyHash(), from.fill())));
+                    leftWithRule(() -> new TableRule(to.keyHash(), from.fill())));
         }
     }
 
@@ -324,11 +327,11 @@ final class RuleChanges {
                     Aspect.OPTION,
                     ChangeText.orNone(String.join(", ", before)),
                     ChangeText.orNone(String.join(", ", after)),
-                    topology(() -> to));
+                    leftWithRule(() -> to));
         }
     }
 
-    private Supplier<Topology> topology(Supplier<PlacementRule> rule) {
+    private Supplier<Topology> leftWithRule(Supplier<PlacementRule> rule) {
         return () -> Topology.of(rule.get(), left.nodes());
     }
 
@@ -336,7 +339,7 @@ final class RuleChanges {
      * Classifies the difference between two variants of one hash function, or returns {@code fallback} if they are
      * unrelated.
      */
-    private static Aspect aspect(PositionHash from, PositionHash to, Aspect fallback) {
+    private static Aspect classifyHashDifference(PositionHash from, PositionHash to, Aspect fallback) {
         String before = from.function().toString();
         String after = to.function().toString();
         if (before.equals(after)) {

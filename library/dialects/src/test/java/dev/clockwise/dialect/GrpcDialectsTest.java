@@ -54,7 +54,7 @@ class GrpcDialectsTest {
         DialectRule rule = Dialects.named("grpc-java-ring-hash")
                 .orElseThrow()
                 .rule(Map.of("minRingSize", "10", "maxRingSize", "10"));
-        EnvoyPoints points = new EnvoyPoints(KeyHashes.MD5_WORD, Envoy.LABEL, EnvoyHosts.Order.HASH_MAP, 10, 10);
+        EnvoyPoints points = new EnvoyPoints(KeyHashes.KETAMA_MD5, Envoy.LABEL, EnvoyHosts.Order.HASH_MAP, 10, 10);
         Topology topology = Topology.of(rule, listed);
         List<Node> order = HashMapOrder.of(listed);
         assertThat(order.get(3)).isEqualTo(listed.get(0));

@@ -34,7 +34,7 @@ class LargeRingTest {
     void aLargerRingIsRefusedWithARemedyThatExists(String dialect) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(pool(dialect, 14_000)))
-                .withMessageStartingWith("a " + dialect + " ring may have at most 2097152 points (")
+                .withMessageStartingWith("the " + dialect + " ring may have at most 2097152 points (")
                 .withMessageContaining("use fewer servers");
     }
 }

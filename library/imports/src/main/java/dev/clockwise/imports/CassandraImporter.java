@@ -30,7 +30,7 @@ final class CassandraImporter {
     private static final BigInteger RANDOM_PARTITIONER_SPACE = BigInteger.ONE.shiftLeft(127);
 
     /** A Cassandra node, assembled from its rows. */
-    private record Member(Word address, String rack, Map<BigInteger, Word> tokens) {}
+    private record RingNode(ConfigToken address, String rack, Map<BigInteger, ConfigToken> tokens) {}
 
     private CassandraImporter() {}
 
@@ -39,149 +39,152 @@ final class CassandraImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Map<Pool, Map<String, Member>> datacenters = new LinkedHashMap<>();
+        Map<Pool, Map<String, RingNode>> datacenters = new LinkedHashMap<>();
         @Nullable Pool pool = null;
         boolean inRows = false;
         // nodetool prints the highest token on its own line above the rows. If its row never appears, the output is
         // truncated.
-        Map<Pool, Word> lastTokens = new HashMap<>();
+        Map<Pool, ConfigToken> lastTokens = new HashMap<>();
         for (int line = 1; line <= source.lines().size(); line++) {
-            List<Word> words = source.words(line);
-            String first = words.isEmpty() ? "" : words.get(0).text();
-            if (first.equals("Datacenter:") && words.size() > 1) {
-                pool = new Pool(joinFrom(words, 1), words.get(0).place());
+            List<ConfigToken> columns = source.tokenizeLine(line);
+            String first = columns.isEmpty() ? "" : columns.get(0).text();
+            if (first.equals("Datacenter:") && columns.size() > 1) {
+                pool = new Pool(joinFrom(columns, 1), columns.get(0).location());
                 datacenters.put(pool, new LinkedHashMap<>());
                 inRows = false;
             } else if (first.equals("Address")) {
                 inRows = true;
             } else if (inRows
                     && pool != null
-                    && !words.isEmpty()
+                    && !columns.isEmpty()
                     && !NOTICE.matcher(source.lines().get(line - 1)).matches()) {
-                Map<String, Member> members = datacenters.getOrDefault(pool, Map.of());
-                if (members.isEmpty() && words.size() == 1) {
-                    lastTokens.put(pool, words.get(0));
-                } else if (!members.isEmpty() && !lastTokens.containsKey(pool) && isUnrelatedLine(words)) {
+                Map<String, RingNode> nodes = datacenters.getOrDefault(pool, Map.of());
+                if (nodes.isEmpty() && columns.size() == 1) {
+                    lastTokens.put(pool, columns.get(0));
+                } else if (!nodes.isEmpty() && !lastTokens.containsKey(pool) && isUnrelatedLine(columns)) {
                     pool.skipLine(line);
                 } else {
-                    addRow(pool, members, words);
+                    addRow(pool, nodes, columns);
                     lastTokens.computeIfPresent(
                             pool,
                             (unused, last) ->
-                                    last.is(words.get(words.size() - 1).text()) ? null : last);
+                                    last.is(columns.get(columns.size() - 1).text()) ? null : last);
                 }
             }
         }
         if (datacenters.isEmpty()) {
-            throw source.place(1, 1).error("the output of nodetool ring must have a Datacenter: line (had none)");
+            throw source.location(1, 1).error("the output of nodetool ring must have a Datacenter: line (had none)");
         }
         lastTokens.forEach((truncated, token) -> truncated.warn(
-                token.place(),
-                "no row has the last token, " + Formatting.abbreviate(token.text())
-                        + ": the output is truncated, so import all of it"));
+                token.location(),
+                "the output is truncated (no row has the highest token, " + Formatting.abbreviate(token.text())
+                        + "): import the complete output"));
         finishPools(datacenters);
         return List.copyOf(datacenters.keySet());
     }
 
     /** Returns whether a line is clearly not a row. Even a damaged row contains a status or a digit. */
-    private static boolean isUnrelatedLine(List<Word> words) {
-        return indexOfStatus(words) < 0 && joinFrom(words, 0).chars().noneMatch(Character::isDigit);
+    private static boolean isUnrelatedLine(List<ConfigToken> columns) {
+        return indexOfStatus(columns) < 0 && joinFrom(columns, 0).chars().noneMatch(Character::isDigit);
     }
 
-    private static String joinFrom(List<Word> words, int from) {
-        return String.join(" ", words.stream().skip(from).map(Word::text).toList());
+    private static String joinFrom(List<ConfigToken> columns, int from) {
+        return String.join(
+                " ", columns.stream().skip(from).map(ConfigToken::text).toList());
     }
 
     /** Parses a row: address, rack, status, state, load, ownership and token. */
-    private static void addRow(Pool pool, Map<String, Member> members, List<Word> words) {
-        Word address = words.get(0);
-        int status = indexOfStatus(words);
-        if (status < 0 || words.size() < status + 3) {
-            throw address.error("a row must have an address, a rack, Up or Down, a state and a token last (was "
-                    + Formatting.quoted(joinFrom(words, 0)) + ")");
+    private static void addRow(Pool pool, Map<String, RingNode> nodes, List<ConfigToken> columns) {
+        ConfigToken address = columns.get(0);
+        int status = indexOfStatus(columns);
+        if (status < 0 || columns.size() < status + 3) {
+            throw address.error("a row must have an address, a rack, Up or Down and a state, and end with a token (was "
+                    + Formatting.quoted(joinFrom(columns, 0)) + ")");
         }
-        Word word = words.get(words.size() - 1);
-        if (!TOKEN.matcher(word.text()).matches()) {
-            throw word.mismatch("a token", "an integer, as used by Murmur3Partitioner and RandomPartitioner");
+        ConfigToken tokenColumn = columns.get(columns.size() - 1);
+        if (!TOKEN.matcher(tokenColumn.text()).matches()) {
+            throw tokenColumn.mismatch("a token", "an integer, as used by Murmur3Partitioner and RandomPartitioner");
         }
-        Word state = words.get(status + 1);
-        String rack = joinFrom(words.subList(0, status), 1);
-        Member member =
-                members.computeIfAbsent(address.text(), unused -> new Member(address, rack, new LinkedHashMap<>()));
-        if (member.tokens.isEmpty()) {
-            reportStatus(pool, address, words.get(status), state);
+        ConfigToken state = columns.get(status + 1);
+        String rack = joinFrom(columns.subList(0, status), 1);
+        RingNode ringNode =
+                nodes.computeIfAbsent(address.text(), unused -> new RingNode(address, rack, new LinkedHashMap<>()));
+        if (ringNode.tokens.isEmpty()) {
+            reportStatus(pool, address, columns.get(status), state);
         }
-        BigInteger token = new BigInteger(word.text());
-        if (!state.is("Joining") && member.tokens.put(token, word) != null) {
-            throw word.error("tokens of a node must be distinct (" + token + " was given twice)");
+        BigInteger token = new BigInteger(tokenColumn.text());
+        if (!state.is("Joining") && ringNode.tokens.put(token, tokenColumn) != null) {
+            throw tokenColumn.error("tokens of a node must be distinct (" + token + " was given twice)");
         }
     }
 
-    private static int indexOfStatus(List<Word> words) {
-        for (int i = 2; i < words.size(); i++) {
-            if (words.get(i).is("Up") || words.get(i).is("Down")) {
+    private static int indexOfStatus(List<ConfigToken> columns) {
+        for (int i = 2; i < columns.size(); i++) {
+            if (columns.get(i).is("Up") || columns.get(i).is("Down")) {
                 return i;
             }
         }
         return -1;
     }
 
-    private static void reportStatus(Pool pool, Word address, Word status, Word state) {
+    private static void reportStatus(Pool pool, ConfigToken address, ConfigToken status, ConfigToken state) {
         String node = "node " + Formatting.quoted(address.text());
         if (status.is("Down")) {
-            pool.note(status.place(), node + " is down, but still owns its ranges");
+            pool.note(status.location(), node + " is down, but still owns its ranges");
         }
         switch (state.text()) {
             case "Normal" -> {}
-            case "Joining" -> pool.warn(state.place(), node + " was left out: it is joining and owns nothing yet");
+            case "Joining" -> pool.warn(state.location(), node + " was left out: it is joining and owns nothing yet");
             default ->
                 pool.warn(
-                        state.place(),
+                        state.location(),
                         node + " is " + Formatting.abbreviate(state.text())
-                                + ": meanwhile, Cassandra sends writes to both the old and the new owners");
+                                + ": until that finishes, Cassandra sends writes to both the old and the new owners");
         }
     }
 
     /** Infers the partitioner from all tokens and adds each data center's nodes to its pool. */
-    private static void finishPools(Map<Pool, Map<String, Member>> datacenters) {
-        datacenters.values().forEach(members -> members.values().removeIf(member -> member.tokens.isEmpty()));
+    private static void finishPools(Map<Pool, Map<String, RingNode>> datacenters) {
+        datacenters.values().forEach(nodes -> nodes.values().removeIf(ringNode -> ringNode.tokens.isEmpty()));
         boolean hasNegativeToken = anyToken(datacenters, token -> token.signum() < 0);
         boolean hasLargeToken = anyToken(datacenters, token -> token.compareTo(MURMUR3_OFFSET) >= 0);
         requireUniqueTokens(datacenters);
-        datacenters.forEach((pool, members) -> {
-            if (members.isEmpty()) {
-                pool.markUnsupported(pool.place(), "it has no tokens");
+        datacenters.forEach((pool, nodes) -> {
+            if (nodes.isEmpty()) {
+                pool.markUnsupported(pool.location(), "it has no tokens");
                 return;
             }
-            Place first = members.values().iterator().next().address.place();
+            Place firstNodeLocation = nodes.values().iterator().next().address.location();
             pool.setDialect(hasLargeToken ? "cassandra-random" : "cassandra-murmur3");
             if (!hasLargeToken && !hasNegativeToken) {
-                pool.warn(first, "the tokens fit either partitioner: assuming Murmur3Partitioner");
+                pool.warn(
+                        firstNodeLocation,
+                        "the tokens are valid for both Murmur3Partitioner and RandomPartitioner: assuming"
+                                + " Murmur3Partitioner");
             }
             if (areTokensClustered(
-                    members.values(), hasLargeToken ? RANDOM_PARTITIONER_SPACE : MURMUR3_OFFSET.shiftLeft(1))) {
+                    nodes.values(), hasLargeToken ? RANDOM_PARTITIONER_SPACE : MURMUR3_OFFSET.shiftLeft(1))) {
                 pool.warn(
-                        first,
+                        firstNodeLocation,
                         "all tokens are within a quarter of the ring: if their last digits were cut off,"
                                 + " import the complete lines");
             }
             List<String> racks =
-                    members.values().stream().map(Member::rack).distinct().toList();
-            members.values().forEach(member -> addNode(pool, member, !hasLargeToken, racks.size() > 1));
-            if (racks.size() > 1 && racks.size() < members.size()) {
+                    nodes.values().stream().map(RingNode::rack).distinct().toList();
+            nodes.values().forEach(ringNode -> addNode(pool, ringNode, !hasLargeToken, racks.size() > 1));
+            if (racks.size() > 1 && racks.size() < nodes.size()) {
                 pool.warn(
-                        first,
+                        firstNodeLocation,
                         "the racks "
                                 + Formatting.list(
                                         racks.stream()
                                                 .map(Formatting::abbreviate)
                                                 .toList(),
-                                        8)
-                                + " became zones, but the output does not show the replication strategy: up to "
+                                        8) + " were imported as zones, which matches NetworkTopologyStrategy for up to "
                                 + (racks.size() + 1)
-                                + " copies are placed as by NetworkTopologyStrategy; for SimpleStrategy, remove the zones");
+                                + " copies: if the keyspace uses SimpleStrategy, remove the zones");
             }
-            warnOfOtherDatacenters(pool, datacenters);
+            warnAboutOtherDatacenters(pool, datacenters);
         });
     }
 
@@ -189,39 +192,40 @@ final class CassandraImporter {
      * Returns whether all tokens are within a quarter of the ring. For 16 random tokens the probability is below 1 in
      * 50 million.
      */
-    private static boolean areTokensClustered(Collection<Member> members, BigInteger space) {
-        List<BigInteger> tokens = members.stream()
-                .flatMap(member -> member.tokens.keySet().stream())
+    private static boolean areTokensClustered(Collection<RingNode> nodes, BigInteger space) {
+        List<BigInteger> tokens = nodes.stream()
+                .flatMap(ringNode -> ringNode.tokens.keySet().stream())
                 .toList();
         return tokens.size() >= 16
                 && Collections.max(tokens).subtract(Collections.min(tokens)).compareTo(space.shiftRight(2)) < 0;
     }
 
-    private static boolean anyToken(Map<Pool, Map<String, Member>> datacenters, Predicate<BigInteger> predicate) {
+    private static boolean anyToken(Map<Pool, Map<String, RingNode>> datacenters, Predicate<BigInteger> predicate) {
         return datacenters.values().stream()
-                .flatMap(members -> members.values().stream())
-                .flatMap(member -> member.tokens.keySet().stream())
+                .flatMap(nodes -> nodes.values().stream())
+                .flatMap(ringNode -> ringNode.tokens.keySet().stream())
                 .anyMatch(predicate);
     }
 
     /** Rejects a token that belongs to two nodes. Cassandra never allows that, even across data centers. */
-    private static void requireUniqueTokens(Map<Pool, Map<String, Member>> datacenters) {
-        Map<BigInteger, Word> owners = new HashMap<>();
+    private static void requireUniqueTokens(Map<Pool, Map<String, RingNode>> datacenters) {
+        Map<BigInteger, ConfigToken> owners = new HashMap<>();
         datacenters
                 .values()
-                .forEach(members -> members.values()
-                        .forEach(member -> member.tokens.forEach((token, word) -> {
-                            Word other = owners.putIfAbsent(token, member.address);
+                .forEach(nodes -> nodes.values()
+                        .forEach(ringNode -> ringNode.tokens.forEach((token, tokenColumn) -> {
+                            ConfigToken other = owners.putIfAbsent(token, ringNode.address);
                             if (other != null) {
-                                throw word.error("token " + token + " must belong to one node (belongs to "
+                                throw tokenColumn.error("token " + token + " must belong to one node (belongs to "
                                         + Formatting.quoted(other.text()) + " in line "
-                                        + other.place().line() + " and to " + Formatting.quoted(member.address.text())
+                                        + other.location().line() + " and to "
+                                        + Formatting.quoted(ringNode.address.text())
                                         + ")");
                             }
                         })));
     }
 
-    private static void warnOfOtherDatacenters(Pool pool, Map<Pool, Map<String, Member>> datacenters) {
+    private static void warnAboutOtherDatacenters(Pool pool, Map<Pool, Map<String, RingNode>> datacenters) {
         List<String> others = datacenters.keySet().stream()
                 .filter(other -> other != pool
                         && !datacenters.getOrDefault(other, Map.of()).isEmpty())
@@ -229,30 +233,32 @@ final class CassandraImporter {
                 .toList();
         if (!others.isEmpty()) {
             pool.warn(
-                    pool.place(),
+                    pool.location(),
                     "the tokens of other data centers were left out (" + Formatting.list(others, 8)
-                            + "): owners match NetworkTopologyStrategy in this data center, whereas SimpleStrategy"
-                            + " uses the tokens of all");
+                            + "): the owners match NetworkTopologyStrategy in this data center, but not"
+                            + " SimpleStrategy, which uses the tokens of all data centers");
         }
     }
 
-    private static void addNode(Pool pool, Member member, boolean signed, boolean zoned) {
+    private static void addNode(Pool pool, RingNode ringNode, boolean signed, boolean useRackAsZone) {
         List<Position> points = new ArrayList<>();
-        member.tokens.forEach((token, word) -> {
+        ringNode.tokens.forEach((token, tokenColumn) -> {
             BigInteger point = signed ? token.add(MURMUR3_OFFSET) : token;
             boolean inRange = signed
                     ? point.signum() >= 0 && point.bitLength() <= 64
                     : point.signum() >= 0 && point.compareTo(RANDOM_PARTITIONER_SPACE) < 0;
             if (!inRange) {
-                throw word.mismatch(
+                throw tokenColumn.mismatch(
                         "a token", signed ? "an integer from -2^63 to 2^63 - 1" : "an integer from 0 to 2^127 - 1");
             }
             points.add(Position.parse(point.toString()));
         });
-        Word address = member.address;
+        ConfigToken address = ringNode.address;
         pool.addNode(
-                address.place(),
-                address.place()
-                        .check(() -> Node.of(address.text()).withPoints(points).withZone(zoned ? member.rack : null)));
+                address.location(),
+                address.location()
+                        .check(() -> Node.of(address.text())
+                                .withPoints(points)
+                                .withZone(useRackAsZone ? ringNode.rack : null)));
     }
 }

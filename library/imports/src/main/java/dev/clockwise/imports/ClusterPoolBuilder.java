@@ -18,8 +18,8 @@ final class ClusterPoolBuilder {
     private final BitSet assignedSlots = new BitSet(SLOTS);
     private int replicaCount;
 
-    ClusterPoolBuilder(Place place) {
-        pool = new Pool("redis-cluster", place);
+    ClusterPoolBuilder(Place location) {
+        pool = new Pool("redis-cluster", location);
         pool.setDialect("redis-cluster");
     }
 
@@ -33,7 +33,7 @@ final class ClusterPoolBuilder {
     }
 
     /** Adds a primary with its slots. */
-    void addPrimary(Word id, String address, BitSet slots) {
+    void addPrimary(ConfigToken id, String address, BitSet slots) {
         BitSet duplicates = (BitSet) slots.clone();
         duplicates.and(assignedSlots);
         if (!duplicates.isEmpty()) {
@@ -43,27 +43,27 @@ final class ClusterPoolBuilder {
         assignedSlots.or(slots);
         List<Position> points = new ArrayList<>();
         slots.stream().forEach(slot -> points.add(Position.of(slot)));
-        pool.addNode(id.place(), id.place().check(() -> {
+        pool.addNode(id.location(), id.location().check(() -> {
             Node node = Node.of(id.text()).withPoints(points);
             return address.isEmpty() ? node : node.withAddress(address);
         }));
     }
 
     /** Parses an inclusive slot range and adds it to the set. */
-    static void setRange(BitSet slots, Word first, Word last) {
+    static void setRange(BitSet slots, ConfigToken first, ConfigToken last) {
         int from = (int) first.integer("slot", 0, SLOTS - 1);
         slots.set(from, (int) last.integer("slot", from, SLOTS - 1) + 1);
     }
 
     /** Returns the finished pool, with remarks about unassigned slots and replicas. */
-    Pool build(Place place) {
+    Pool build(Place location) {
         if (!pool.hasNodes()) {
-            pool.markUnsupported(place, "it has no masters");
+            pool.markUnsupported(location, "it has no masters");
         }
         int missing = SLOTS - assignedSlots.cardinality();
         if (missing > 0) {
             pool.warn(
-                    place,
+                    location,
                     Formatting.count(missing) + " of " + Formatting.count(SLOTS) + " slots "
                             + (missing == 1
                                     ? "is served by no master (slot " + assignedSlots.nextClearBit(0)
@@ -73,7 +73,7 @@ final class ClusterPoolBuilder {
         }
         if (replicaCount > 0) {
             pool.note(
-                    place,
+                    location,
                     Formatting.plural(replicaCount, "replica was", "replicas were")
                             + " left out: replicas serve the slots of their masters");
         }

@@ -31,12 +31,13 @@ final class ConfigFields {
     }
 
     /** Returns the names of the fields that are not in {@code knownNames}, a set of camelCase names. */
-    static List<Word> unusedFields(@Nullable Mapping mapping, Set<String> knownNames) {
+    static List<ConfigToken> unusedFields(@Nullable Mapping mapping, Set<String> knownNames) {
         return mapping == null
                 ? List.of()
                 : mapping.fields().entrySet().stream()
                         .filter(field -> !knownNames.contains(toCamelCase(field.getKey())))
-                        .map(field -> new Word(field.getKey(), field.getValue().name()))
+                        .map(field ->
+                                new ConfigToken(field.getKey(), field.getValue().name()))
                         .toList();
     }
 
@@ -53,14 +54,14 @@ final class ConfigFields {
     }
 
     /** Returns a field's value as a scalar, or null if it is absent. */
-    static @Nullable Word word(@Nullable Mapping mapping, String name) {
+    static @Nullable ConfigToken scalar(@Nullable Mapping mapping, String name) {
         Value found = mapping == null ? null : find(mapping, name);
-        return found == null ? null : Word.of(found, name);
+        return found == null ? null : ConfigToken.of(found, name);
     }
 
     /** Returns whether a field is present and is true in YAML 1.1 syntax. */
     static boolean isTrue(@Nullable Mapping mapping, String name) {
-        Word found = word(mapping, name);
+        ConfigToken found = scalar(mapping, name);
         String text = found == null ? "false" : found.text().toLowerCase(Locale.ROOT);
         if (found != null && !TRUE.contains(text) && !FALSE.contains(text)) {
             throw found.mismatch(name, "true or false");
@@ -74,14 +75,14 @@ final class ConfigFields {
      *
      * @param byNumber the names, indexed by number
      */
-    static @Nullable Word enumValue(@Nullable Mapping mapping, String name, List<String> byNumber) {
-        Word found = word(mapping, name);
+    static @Nullable ConfigToken enumValue(@Nullable Mapping mapping, String name, List<String> byNumber) {
+        ConfigToken found = scalar(mapping, name);
         if (found == null) {
             return null;
         }
         String text = found.text().toUpperCase(Locale.ROOT);
         boolean isNumber = text.matches("\\d") && Integer.parseInt(text) < byNumber.size();
-        return new Word(isNumber ? byNumber.get(Integer.parseInt(text)) : text, found.place());
+        return new ConfigToken(isNumber ? byNumber.get(Integer.parseInt(text)) : text, found.location());
     }
 
     /** Returns the items of a repeated field, or none if it is absent. As in Envoy, a mapping is a list of one. */

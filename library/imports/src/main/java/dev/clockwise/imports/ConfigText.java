@@ -27,7 +27,7 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
     private static final Pattern SERVER =
             Pattern.compile("(?m)^[ \\t]*+(?:server[ \\t]++[^{\\s]|(?:- ++|\")[^\\s:]++:\\d)");
 
-    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final Pattern TOKEN = Pattern.compile("\\S+");
     private static final Pattern VERSION = Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
 
     static ConfigText of(String name, byte[] bytes) {
@@ -56,13 +56,13 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
     }
 
     /** Wraps text that was extracted from this configuration. */
-    ConfigText part(String partName, String partText) {
+    ConfigText extract(String partName, String partText) {
         return of(partName, partText, hadNoBreakSpaces);
     }
 
     /** Wraps extracted lines, padded so that they keep their original line numbers. */
-    ConfigText partFrom(int line, List<String> partLines) {
-        return part(name, "\n".repeat(line - 1) + String.join("\n", partLines) + "\n");
+    ConfigText extractAtLine(int line, List<String> partLines) {
+        return extract(name, "\n".repeat(line - 1) + String.join("\n", partLines) + "\n");
     }
 
     /** Returns whether the text starts like JSON. */
@@ -71,11 +71,11 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
         return start.startsWith("{") || start.startsWith("[");
     }
 
-    Value yaml() {
+    Value parseYaml() {
         return ForeignDocument.parse(text, name, DocumentFormat.YAML);
     }
 
-    Value json() {
+    Value parseJson() {
         return ForeignDocument.parse(text, name, DocumentFormat.JSON);
     }
 
@@ -89,20 +89,20 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
         return hasLine(VERSION);
     }
 
-    Place place(int line, int column) {
+    Place location(int line, int column) {
         return new Place(name, line, column);
     }
 
-    /** Splits a line into words at whitespace. */
-    List<Word> words(int line) {
+    /** Splits a line into tokens at whitespace. */
+    List<ConfigToken> tokenizeLine(int line) {
         String row = lines.get(line - 1);
-        List<Word> words = new ArrayList<>();
+        List<ConfigToken> tokens = new ArrayList<>();
         int column = 1;
-        Matcher word = WORD.matcher(row);
-        for (int countedIndex = 0; word.find(); countedIndex = word.start()) {
-            column += row.codePointCount(countedIndex, word.start());
-            words.add(new Word(word.group(), place(line, column)));
+        Matcher matcher = TOKEN.matcher(row);
+        for (int countedIndex = 0; matcher.find(); countedIndex = matcher.start()) {
+            column += row.codePointCount(countedIndex, matcher.start());
+            tokens.add(new ConfigToken(matcher.group(), location(line, column)));
         }
-        return words;
+        return tokens;
     }
 }

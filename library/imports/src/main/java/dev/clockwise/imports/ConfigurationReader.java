@@ -42,14 +42,14 @@ final class ConfigurationReader {
     }
 
     /** Detects the format of a file or, for a manifest, of its first configuration. */
-    static Optional<Format> guess(ConfigText file) {
+    static Optional<Format> detectFormat(ConfigText file) {
         ConfigText source = Transcript.of(file).source();
         List<Manifest.Entry> entries = Manifest.entries(source);
-        return Format.of(entries.isEmpty() ? source : entries.get(0).text());
+        return Format.detect(entries.isEmpty() ? source : entries.get(0).text());
     }
 
     private static Optional<List<Pool>> readUnwrapped(ConfigText source, @Nullable Format explicitFormat) {
-        Optional<Format> detected = Format.of(source);
+        Optional<Format> detected = Format.detect(source);
         if (detected.isEmpty()) {
             MistakenInput.rejectIfRecognized(source);
         }
@@ -90,7 +90,7 @@ final class ConfigurationReader {
                 pool.rename(entry.name() + "/" + pool.name());
             }
             if (!names.add(pool.name())) {
-                throw entry.place()
+                throw entry.location()
                         .error("entry " + Formatting.quoted(entry.name())
                                 + " was given twice: import the ConfigMaps of one namespace");
             }
@@ -110,11 +110,11 @@ final class ConfigurationReader {
             String origin = "read from the entry " + Formatting.quoted(entry.name())
                     + (entry.keepsLineNumbers() ? "" : "; line numbers count from the start of its text");
             for (Pool pool : pools) {
-                pool.note(pool.place(), origin);
+                pool.note(pool.location(), origin);
                 entry.related()
                         .ifPresent(
                                 other -> pool.warn(
-                                        pool.place(),
+                                        pool.location(),
                                         "the entry " + Formatting.quoted(other)
                                                 + " was left out: if it belongs to this configuration, join the two in one file"));
             }
@@ -123,9 +123,9 @@ final class ConfigurationReader {
             if (isOnlyEntry) {
                 throw e;
             }
-            Pool failedPool = new Pool(entry.name(), entry.place());
+            Pool failedPool = new Pool(entry.name(), entry.location());
             failedPool.markUnsupported(
-                    entry.place(),
+                    entry.location(),
                     String.valueOf(MistakenInput.refineTemplateError(source, e).getMessage()));
             return List.of(failedPool);
         }

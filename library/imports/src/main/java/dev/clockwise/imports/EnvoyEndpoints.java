@@ -19,7 +19,7 @@ final class EnvoyEndpoints {
     private static final Pattern NON_CANONICAL_IPV6 =
             Pattern.compile("\\[.*([A-F]|\\b0[0-9a-f]|\\b0:0\\b|\\b0::|::0\\b).*]:\\d+");
 
-    /** Indexed by protobuf enum number. */
+    /** The health status names, indexed by protobuf enum number. */
     private static final List<String> HEALTH_STATUSES =
             List.of("UNKNOWN", "HEALTHY", "UNHEALTHY", "DRAINING", "TIMEOUT", "DEGRADED");
 
@@ -71,7 +71,7 @@ final class EnvoyEndpoints {
         if (!pool.hasNodes()) {
             pool.markUnsupported(cluster.place(), "it has no endpoints");
         }
-        Word factor = ConfigFields.word(ConfigFields.mapping(assignment, "policy"), "overprovisioning_factor");
+        ConfigToken factor = ConfigFields.scalar(ConfigFields.mapping(assignment, "policy"), "overprovisioning_factor");
         long percent = factor == null
                 ? OVERPROVISIONING_PERCENT
                 : factor.integer("overprovisioning_factor", 1, 4_294_967_295L);
@@ -85,10 +85,10 @@ final class EnvoyEndpoints {
 
     private void addLocality(Mapping locality) {
         EnvoyImporter.reportUnusedFields(pool, locality, LOCALITY_FIELDS);
-        Word priority = ConfigFields.word(locality, "priority");
+        ConfigToken priority = ConfigFields.scalar(locality, "priority");
         if (priority != null && priority.integer("priority", 0, 128) > 0) {
             pool.note(
-                    priority.place(),
+                    priority.location(),
                     "endpoints of priority " + priority.text()
                             + " were left out: they receive keys only while higher-priority endpoints fail");
             return;
@@ -96,7 +96,7 @@ final class EnvoyEndpoints {
         if (ConfigFields.find(locality, "lb_endpoints") == null) {
             return;
         }
-        Word weight = ConfigFields.word(locality, "load_balancing_weight");
+        ConfigToken weight = ConfigFields.scalar(locality, "load_balancing_weight");
         long weightValue = weight == null ? 0 : weight.integer("load_balancing_weight", 1, 4_294_967_295L);
         if (policy.localityWeighted() && weight == null) {
             pool.note(
@@ -113,11 +113,11 @@ final class EnvoyEndpoints {
         Mapping endpoint = ConfigFields.mapping(lbEndpoint, "endpoint");
         EnvoyImporter.reportUnusedFields(pool, lbEndpoint, LB_ENDPOINT_FIELDS);
         EnvoyImporter.reportUnusedFields(pool, endpoint, ENDPOINT_FIELDS);
-        Word weight = ConfigFields.word(lbEndpoint, "load_balancing_weight");
+        ConfigToken weight = ConfigFields.scalar(lbEndpoint, "load_balancing_weight");
         long weightValue = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
-        Place place = lbEndpoint.place();
-        String address = address(place, endpoint);
-        Word health = ConfigFields.enumValue(lbEndpoint, "health_status", HEALTH_STATUSES);
+        Place location = lbEndpoint.place();
+        String address = address(location, endpoint);
+        ConfigToken health = ConfigFields.enumValue(lbEndpoint, "health_status", HEALTH_STATUSES);
         boolean unhealthy =
                 health != null && UNHEALTHY_STATUSES.contains(health.oneOf("health_status", HEALTH_STATUSES));
         endpointCount++;
@@ -125,12 +125,12 @@ final class EnvoyEndpoints {
         boolean excluded = unhealthy || (policy.localityWeighted() && localityWeight == 0);
         if (health != null && unhealthy) {
             pool.note(
-                    health.place(),
+                    health.location(),
                     "endpoint " + Formatting.quoted(address) + " is imported with weight 0: its health_status is "
                             + Formatting.abbreviate(health.text()));
         }
-        String label = label(place, lbEndpoint, endpoint, address);
-        pool.addNode(place, place.check(() -> {
+        String label = label(location, lbEndpoint, endpoint, address);
+        pool.addNode(location, location.check(() -> {
             Node node = Node.of(address).withWeight(excluded ? 0 : weightValue);
             node = label.equals(address) ? node : node.withAttribute("name", label);
             return policy.localityWeighted() ? inLocality(node, localityWeight) : node;
@@ -146,13 +146,13 @@ final class EnvoyEndpoints {
      * Returns the string that Envoy hashes for an endpoint: its metadata {@code hash_key}, its host name or its
      * address.
      */
-    private String label(Place place, Mapping lbEndpoint, @Nullable Mapping endpoint, String address) {
+    private String label(Place location, Mapping lbEndpoint, @Nullable Mapping endpoint, String address) {
         Mapping filters = ConfigFields.mapping(ConfigFields.mapping(lbEndpoint, "metadata"), "filter_metadata");
-        Word key = ConfigFields.word(ConfigFields.mapping(filters, "envoy.lb"), "hash_key");
+        ConfigToken key = ConfigFields.scalar(ConfigFields.mapping(filters, "envoy.lb"), "hash_key");
         if (key != null && !key.text().isEmpty()) {
             return key.text();
         }
-        Word hostname = ConfigFields.word(endpoint, "hostname");
+        ConfigToken hostname = ConfigFields.scalar(endpoint, "hostname");
         if (policy.useHostname()) {
             if (hostname != null && !hostname.text().isEmpty()) {
                 return hostname.text();
@@ -161,15 +161,15 @@ final class EnvoyEndpoints {
                 return host(address);
             }
             pool.markUnsupported(
-                    place, "use_hostname_for_hashing needs a hostname for endpoint " + Formatting.quoted(address));
+                    location, "use_hostname_for_hashing needs a hostname for endpoint " + Formatting.quoted(address));
         } else if (type.endsWith("_DNS") && !isIp(address)) {
             pool.markUnsupported(
-                    place,
+                    location,
                     "Envoy hashes the IP address that " + Formatting.quoted(address)
                             + " resolves to: replace the names with IP addresses");
         } else if (NON_CANONICAL_IPV6.matcher(address).matches()) {
             pool.warn(
-                    place,
+                    location,
                     "Envoy hashes an IPv6 address in its shortest form, in lower case: write "
                             + Formatting.quoted(address) + " that way");
         }
@@ -187,17 +187,17 @@ final class EnvoyEndpoints {
                 || IP.matcher(host(address)).matches();
     }
 
-    private static String address(Place place, @Nullable Mapping endpoint) {
+    private static String address(Place location, @Nullable Mapping endpoint) {
         Mapping address = ConfigFields.mapping(endpoint, "address");
         Mapping socket = ConfigFields.mapping(address, "socket_address");
-        Word pipe = ConfigFields.word(ConfigFields.mapping(address, "pipe"), "path");
+        ConfigToken pipe = ConfigFields.scalar(ConfigFields.mapping(address, "pipe"), "path");
         if (pipe != null) {
             return pipe.text();
         }
-        Word host = ConfigFields.word(socket, "address");
-        Word port = ConfigFields.word(socket, "port_value");
+        ConfigToken host = ConfigFields.scalar(socket, "address");
+        ConfigToken port = ConfigFields.scalar(socket, "port_value");
         if (host == null || port == null) {
-            throw place.error("an endpoint must have either a socket_address with address and port_value, or a"
+            throw location.error("an endpoint must have either a socket_address with address and port_value, or a"
                     + " pipe (had neither)");
         }
         long number = port.integer("port_value", 0, 65_535);

@@ -52,7 +52,7 @@ final class EnvoyImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Value root = source.isJson() ? source.json() : source.yaml();
+        Value root = source.isJson() ? source.parseJson() : source.parseYaml();
         EnvoyRedisFilters redis = new EnvoyRedisFilters(root);
         List<Pool> pools = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -108,12 +108,12 @@ final class EnvoyImporter {
     }
 
     private static boolean isListener(Value resource) {
-        Word type = ConfigFields.word(resource.mapping("a resource"), "@type");
+        ConfigToken type = ConfigFields.scalar(resource.mapping("a resource"), "@type");
         return type != null && type.text().endsWith(".Listener");
     }
 
     private static Pool importCluster(Mapping cluster, EnvoyRedisFilters redis) {
-        Word name = ConfigFields.word(cluster, "name");
+        ConfigToken name = ConfigFields.scalar(cluster, "name");
         if (name == null) {
             throw cluster.place()
                     .error(
@@ -123,16 +123,16 @@ final class EnvoyImporter {
         }
         Pool pool = new Pool(name.text(), cluster.place());
         reportUnusedFields(pool, cluster, IMPORTED_FIELDS);
-        Word extension = ConfigFields.word(ConfigFields.mapping(cluster, "cluster_type"), "name");
+        ConfigToken extension = ConfigFields.scalar(ConfigFields.mapping(cluster, "cluster_type"), "name");
         if (extension != null && extension.is("envoy.clusters.redis")) {
             pool.markUnsupported(
-                    extension.place(),
+                    extension.location(),
                     "it is a Redis Cluster, which needs no import: use -t cluster://HOST:PORT with one of its endpoints");
             return pool;
         }
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.applyTo(pool, cluster));
         if (policy != null) {
-            Word type = ConfigFields.enumValue(cluster, "type", TYPES);
+            ConfigToken type = ConfigFields.enumValue(cluster, "type", TYPES);
             new EnvoyEndpoints(pool, policy, type == null ? "STATIC" : type.text()).addAll(cluster);
         }
         return pool;
@@ -142,12 +142,12 @@ final class EnvoyImporter {
      * Reports fields that are not imported: a warning for each that affects placement, and a single note for the rest.
      */
     static void reportUnusedFields(Pool pool, @Nullable Mapping mapping, Set<String> importedFields) {
-        for (Word name : ConfigFields.unusedFields(mapping, importedFields)) {
+        for (ConfigToken name : ConfigFields.unusedFields(mapping, importedFields)) {
             String effect = UNSUPPORTED_EFFECTS.get(ConfigFields.toCamelCase(name.text()));
             if (effect == null) {
                 pool.ignore(name);
             } else {
-                pool.warn(name.place(), name.text() + " was left out: " + effect);
+                pool.warn(name.location(), name.text() + " was left out: " + effect);
             }
         }
     }

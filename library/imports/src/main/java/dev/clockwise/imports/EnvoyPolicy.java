@@ -33,19 +33,19 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
 
     private static final Set<String> COMMON_FIELDS = Set.of("consistentHashingLbConfig", "localityWeightedLbConfig");
 
-    /** Indexed by protobuf enum number; 4 is reserved. */
+    /** The load balancing policy names, indexed by protobuf enum number; 4 is reserved. */
     private static final List<String> POLICIES =
             List.of("ROUND_ROBIN", "LEAST_REQUEST", "RING_HASH", "RANDOM", "4", "MAGLEV");
 
     /**
-     * Indexed by protobuf enum number in the typed policy. The legacy cluster field has no DEFAULT_HASH and starts at
-     * XX_HASH.
+     * The hash function names, indexed by their protobuf enum number in the typed policy. The legacy cluster field has
+     * no DEFAULT_HASH and starts at XX_HASH.
      */
     private static final List<String> POINT_HASHES = List.of("DEFAULT_HASH", "XX_HASH", "MURMUR_HASH_2");
 
     /**
-     * Sets the pool's dialect from the cluster's policy. If the policy is not hash-based, marks the pool as unsupported
-     * and returns null.
+     * Sets the pool's dialect (the placement rule that reproduces Envoy's) from the cluster's policy. If the policy is
+     * not hash-based, marks the pool as unsupported and returns null.
      *
      * @param redis whether the cluster is behind the Redis proxy filter
      */
@@ -55,7 +55,7 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         if (policies != null) {
             return fromTypedPolicy(pool, policies, common, redis);
         }
-        Word policy = ConfigFields.enumValue(cluster, "lb_policy", POLICIES);
+        ConfigToken policy = ConfigFields.enumValue(cluster, "lb_policy", POLICIES);
         if (policy == null) {
             pool.markUnsupported(
                     cluster.place(), "without lb_policy, Envoy uses round robin, so keys have no fixed owner");
@@ -65,15 +65,15 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
             case "RING_HASH" -> {
                 useRingHash(
                         pool, ConfigFields.mapping(cluster, "ring_hash_lb_config"), POINT_HASHES.subList(1, 3), redis);
-                yield readHashingOptions(pool, policy.place(), common, null);
+                yield readHashingOptions(pool, policy.location(), common, null);
             }
             case "MAGLEV" -> {
                 useMaglev(pool, ConfigFields.mapping(cluster, "maglev_lb_config"), redis);
-                yield readHashingOptions(pool, policy.place(), common, null);
+                yield readHashingOptions(pool, policy.location(), common, null);
             }
             default -> {
                 pool.markUnsupported(
-                        policy.place(),
+                        policy.location(),
                         "lb_policy " + Formatting.abbreviate(policy.text()) + " does not place keys by a hash");
                 yield null;
             }
@@ -88,7 +88,7 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         for (Value entry : ConfigFields.items(policies, "policies")) {
             Mapping extension = ConfigFields.mapping(entry.mapping("a policy"), "typed_extension_config");
             Mapping config = ConfigFields.mapping(extension, "typed_config");
-            Word type = ConfigFields.word(config, "@type");
+            ConfigToken type = ConfigFields.scalar(config, "@type");
             String name = type == null ? "" : type.text();
             if (name.endsWith("ring_hash.v3.RingHash")) {
                 useRingHash(pool, config, POINT_HASHES, redis);
@@ -99,7 +99,7 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
                 return readHashingOptions(pool, entry.place(), common, config);
             }
             pool.markUnsupported(
-                    type == null ? entry.place() : type.place(),
+                    type == null ? entry.place() : type.location(),
                     "its first policy is " + Formatting.quoted(name)
                             + ", which does not place keys by a hash as RingHash and Maglev do");
             return null;
@@ -113,10 +113,10 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         EnvoyImporter.reportUnusedFields(pool, config, RING_HASH_FIELDS);
         readSize(pool, config, "minimum_ring_size", 1, 8_388_608);
         readSize(pool, config, "maximum_ring_size", 1, 8_388_608);
-        Word hash = ConfigFields.enumValue(config, "hash_function", hashes);
+        ConfigToken hash = ConfigFields.enumValue(config, "hash_function", hashes);
         if (hash != null) {
             String function = hash.oneOf("hash_function", List.of("XX_HASH", "MURMUR_HASH_2", "DEFAULT_HASH"));
-            pool.setParameter("hashFunction", hash.place(), function.equals("DEFAULT_HASH") ? "XX_HASH" : function);
+            pool.setParameter("hashFunction", hash.location(), function.equals("DEFAULT_HASH") ? "XX_HASH" : function);
         }
     }
 
@@ -127,17 +127,17 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
     }
 
     private static void readSize(Pool pool, @Nullable Mapping config, String field, long min, long max) {
-        Word size = ConfigFields.word(config, field);
+        ConfigToken size = ConfigFields.scalar(config, field);
         if (size != null) {
             pool.setParameter(
-                    ConfigFields.toCamelCase(field), size.place(), Long.toString(size.integer(field, min, max)));
+                    ConfigFields.toCamelCase(field), size.location(), Long.toString(size.integer(field, min, max)));
         }
     }
 
     private static EnvoyPolicy readHashingOptions(
-            Pool pool, Place place, @Nullable Mapping common, @Nullable Mapping config) {
+            Pool pool, Place location, @Nullable Mapping common, @Nullable Mapping config) {
         if (pool.hasDialect("envoy-ring-hash") || pool.hasDialect("envoy-maglev")) {
-            pool.note(place, "the key is the value produced by the route's hash policy, such as a header value");
+            pool.note(location, "the key is the value produced by the route's hash policy, such as a header value");
         }
         Mapping commonHashing = ConfigFields.mapping(common, "consistent_hashing_lb_config");
         Mapping policyHashing = ConfigFields.mapping(config, "consistent_hashing_lb_config");
@@ -145,10 +145,10 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         EnvoyImporter.reportUnusedFields(pool, commonHashing, HASHING_FIELDS);
         EnvoyImporter.reportUnusedFields(pool, policyHashing, HASHING_FIELDS);
         for (Mapping entry : new Mapping[] {commonHashing, policyHashing, config}) {
-            Word factor = ConfigFields.word(entry, "hash_balance_factor");
+            ConfigToken factor = ConfigFields.scalar(entry, "hash_balance_factor");
             if (factor != null && !factor.is("0")) {
                 pool.warn(
-                        factor.place(),
+                        factor.location(),
                         "hash_balance_factor " + factor.text()
                                 + " was left out: Envoy redirects requests from an overloaded endpoint to another");
             }

@@ -26,7 +26,7 @@ final class EnvoyRedisFilters {
      *
      * @param hasOtherClusters whether the filter routes other key prefixes to other clusters
      */
-    private record ClusterUse(Place place, Mapping filter, Mapping route, boolean hasOtherClusters) {}
+    private record ClusterUse(Place location, Mapping filter, Mapping route, boolean hasOtherClusters) {}
 
     private final Map<String, List<ClusterUse>> uses = new HashMap<>();
 
@@ -74,7 +74,7 @@ final class EnvoyRedisFilters {
         boolean hasOtherClusters = routes.stream()
                         .map(EnvoyRedisFilters::cluster)
                         .filter(Objects::nonNull)
-                        .map(Word::text)
+                        .map(ConfigToken::text)
                         .distinct()
                         .count()
                 > 1;
@@ -85,18 +85,18 @@ final class EnvoyRedisFilters {
             Optional.ofNullable(ConfigFields.mapping(route, "read_command_policy"))
                     .ifPresent(targets::add);
             for (Mapping target : targets) {
-                Word cluster = cluster(target);
+                ConfigToken cluster = cluster(target);
                 if (cluster != null) {
                     uses.computeIfAbsent(cluster.text(), unused -> new ArrayList<>())
-                            .add(new ClusterUse(cluster.place(), filter, route, hasOtherClusters));
+                            .add(new ClusterUse(cluster.location(), filter, route, hasOtherClusters));
                 }
             }
         }
     }
 
-    private static @Nullable Word cluster(@Nullable Mapping route) {
-        Word cluster = ConfigFields.word(route, "cluster");
-        return cluster == null ? ConfigFields.word(route, "catch_all_cluster") : cluster;
+    private static @Nullable ConfigToken cluster(@Nullable Mapping route) {
+        ConfigToken cluster = ConfigFields.scalar(route, "cluster");
+        return cluster == null ? ConfigFields.scalar(route, "catch_all_cluster") : cluster;
     }
 
     /**
@@ -109,7 +109,7 @@ final class EnvoyRedisFilters {
         if (clusterUses.isEmpty() && (otherUse != null || !looksLikeRedis(cluster))) {
             if (otherUse == null && usesLds) {
                 pool.warn(
-                        pool.place(),
+                        pool.location(),
                         "the listeners come from a management server, so HTTP hashing is assumed, but"
                                 + " redis_proxy hashes keys differently: import /config_dump from Envoy's admin interface");
             }
@@ -117,7 +117,7 @@ final class EnvoyRedisFilters {
         }
         if (clusterUses.isEmpty()) {
             pool.warn(
-                    pool.place(),
+                    pool.location(),
                     "the cluster looks like Redis, but no listener in this file uses it: assuming"
                             + " redis_proxy without enable_hashtagging; import it together with its listener");
         } else if (otherUse != null) {
@@ -133,45 +133,46 @@ final class EnvoyRedisFilters {
 
     private static boolean looksLikeRedis(Mapping cluster) {
         return options(cluster) != null
-                || mentions(ConfigFields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
-                || mentions(ConfigFields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
-                || mentions(ConfigFields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
+                || anyScalarMatches(ConfigFields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
+                || anyScalarMatches(
+                        ConfigFields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
+                || anyScalarMatches(ConfigFields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
     }
 
     private static @Nullable Mapping options(Mapping cluster) {
         return ConfigFields.mapping(ConfigFields.mapping(cluster, "typed_extension_protocol_options"), FILTER);
     }
 
-    private static boolean mentions(@Nullable Value value, Predicate<String> predicate) {
+    private static boolean anyScalarMatches(@Nullable Value value, Predicate<String> predicate) {
         if (value instanceof Mapping mapping) {
-            return mapping.fields().values().stream().anyMatch(field -> mentions(field.value(), predicate));
+            return mapping.fields().values().stream().anyMatch(field -> anyScalarMatches(field.value(), predicate));
         }
         if (value instanceof Sequence list) {
-            return list.items().stream().anyMatch(item -> mentions(item, predicate));
+            return list.items().stream().anyMatch(item -> anyScalarMatches(item, predicate));
         }
         return value instanceof Scalar scalar && predicate.test(scalar.text());
     }
 
-    private static boolean hasTags(ClusterUse use) {
+    private static boolean usesHashTags(ClusterUse use) {
         return ConfigFields.isTrue(ConfigFields.mapping(use.filter, "settings"), "enable_hashtagging");
     }
 
     private static void report(Pool pool, ClusterUse use, ClusterUse first) {
-        if (hasTags(use) != hasTags(first)) {
+        if (usesHashTags(use) != usesHashTags(first)) {
             pool.warn(
-                    use.place,
+                    use.location,
                     "enable_hashtagging of this filter was left out: the topology follows the filter in line "
                             + first.filter.place().line());
-        } else if (hasTags(use)) {
-            pool.setParameter("hashTagging", use.place, "yes");
+        } else if (usesHashTags(use)) {
+            pool.setParameter("hashTagging", use.location, "yes");
         }
         if (use.hasOtherClusters) {
-            pool.warn(use.place, "prefix_routes were left out: they send some keys to other clusters");
+            pool.warn(use.location, "prefix_routes were left out: they send some keys to other clusters");
         }
-        Word prefix = ConfigFields.word(use.route, "prefix");
+        ConfigToken prefix = ConfigFields.scalar(use.route, "prefix");
         if (prefix != null && ConfigFields.isTrue(use.route, "remove_prefix")) {
             pool.warn(
-                    prefix.place(),
+                    prefix.location(),
                     "remove_prefix was left out: Envoy hashes a key without " + Formatting.quoted(prefix.text()));
         }
         warnIfPresent(pool, use.route, "key_formatter", "Envoy hashes the reformatted key");
@@ -193,7 +194,7 @@ final class EnvoyRedisFilters {
     }
 
     private static void readConnection(Pool pool, Mapping cluster) {
-        if (mentions(
+        if (anyScalarMatches(
                 ConfigFields.find(cluster, "transport_socket"),
                 text -> text.endsWith("tls") || text.endsWith("TlsContext"))) {
             pool.mapAddresses(server -> "rediss://" + server);

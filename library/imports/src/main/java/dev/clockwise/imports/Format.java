@@ -43,11 +43,11 @@ public enum Format {
      * @throws DocumentException if the content is not text, or is a Kubernetes manifest without a configuration
      */
     public static Optional<Format> guess(byte[] content, String name) {
-        return ConfigurationReader.guess(ConfigText.of(name, content));
+        return ConfigurationReader.detectFormat(ConfigText.of(name, content));
     }
 
     /** Detects the format of text that has already been extracted from any transcript or manifest. */
-    static Optional<Format> of(ConfigText source) {
+    static Optional<Format> detect(ConfigText source) {
         return source.isClockwiseDocument()
                 ? Optional.empty()
                 : Arrays.stream(values())

@@ -73,7 +73,7 @@ final class HaproxyImporter {
         private @Nullable Pool pool;
         private boolean inDefaults;
         private int templateServers;
-        private final Map<String, Word> seenSettings = new HashMap<>();
+        private final Map<String, ConfigToken> seenSettings = new HashMap<>();
         private final List<HaproxyServer> servers = new ArrayList<>();
 
         Parser(ConfigText source) {
@@ -84,12 +84,12 @@ final class HaproxyImporter {
             boolean inSection = false;
             for (int line = 1; line <= source.lines().size(); line++) {
                 HaproxyTokenizer.Line parsedLine = HaproxyTokenizer.of(source, line);
-                List<Word> words = parsedLine.words();
-                if (words.isEmpty()) {
+                List<ConfigToken> tokens = parsedLine.tokens();
+                if (tokens.isEmpty()) {
                     continue;
                 }
-                Word first = words.get(0);
-                if (!Word.isAscii(first.text())
+                ConfigToken first = tokens.get(0);
+                if (!ConfigToken.isAscii(first.text())
                         || ((pool != null || inDefaults)
                                 && !KEYWORD.matcher(first.text()).matches())) {
                     throw first.mismatch("a keyword", "made of ASCII letters, digits, dots and dashes");
@@ -97,14 +97,14 @@ final class HaproxyImporter {
                 if (SECTIONS.contains(first.text())) {
                     inSection = true;
                     finishSection();
-                    startSection(words);
+                    startSection(tokens);
                 } else if (first.text().startsWith(".")) {
                     rejectConditional(first);
                 } else if (!inSection) {
                     throw first.error("an HAProxy configuration must start with a section such as backend (was "
                             + Formatting.quoted(first.text()) + ")");
                 } else if (pool != null || inDefaults) {
-                    parseDirective(words);
+                    parseDirective(tokens);
                     if (PLACEMENT_KEYWORDS.contains(first.text())) {
                         parsedLine.variables().forEach(this::noteUnexpandedVariable);
                     }
@@ -114,17 +114,17 @@ final class HaproxyImporter {
             return pools;
         }
 
-        private void rejectConditional(Word word) {
+        private void rejectConditional(ConfigToken token) {
             boolean inRelevantSection = pool != null || inDefaults;
-            if (inRelevantSection && Set.of(".if", ".elif", ".else", ".endif").contains(word.text())) {
-                throw word.error(
-                        word.text() + " cannot be evaluated during import: remove the conditionals and keep only the"
+            if (inRelevantSection && Set.of(".if", ".elif", ".else", ".endif").contains(token.text())) {
+                throw token.error(
+                        token.text() + " cannot be evaluated during import: remove the conditionals and keep only the"
                                 + " lines that apply");
             }
         }
 
-        private void startSection(List<Word> words) {
-            String section = words.get(0).text();
+        private void startSection(List<ConfigToken> tokens) {
+            String section = tokens.get(0).text();
             inDefaults = section.equals("defaults");
             pool = null;
             servers.clear();
@@ -133,33 +133,33 @@ final class HaproxyImporter {
             if (!inDefaults && !section.equals("backend") && !section.equals("listen")) {
                 return;
             }
-            int from = indexOf(words, "from");
+            int from = indexOf(tokens, "from");
             if (from > 0) {
-                settings = new HaproxySettings(findDefaults(words, from));
+                settings = new HaproxySettings(findDefaults(tokens, from));
             }
             if (inDefaults) {
                 defaults = settings;
-                if (words.size() > 1 && from != 1) {
-                    namedDefaults.put(words.get(1).text(), settings);
+                if (tokens.size() > 1 && from != 1) {
+                    namedDefaults.put(tokens.get(1).text(), settings);
                 }
                 return;
             }
-            if (words.size() < 2) {
-                throw words.get(0).error(section + " must have a name (had none)");
+            if (tokens.size() < 2) {
+                throw tokens.get(0).error(section + " must have a name (had none)");
             }
-            Word name = words.get(1);
+            ConfigToken name = tokens.get(1);
             if (!names.add(name.text())) {
                 throw name.error("section " + Formatting.quoted(name.text()) + " was given twice");
             }
-            pool = new Pool(name.text(), name.place());
+            pool = new Pool(name.text(), name.location());
         }
 
-        private HaproxySettings findDefaults(List<Word> words, int from) {
-            if (from + 1 == words.size()) {
-                throw words.get(from)
+        private HaproxySettings findDefaults(List<ConfigToken> tokens, int from) {
+            if (from + 1 == tokens.size()) {
+                throw tokens.get(from)
                         .error("from must be followed by the name of a defaults section (was the end of the line)");
             }
-            Word base = words.get(from + 1);
+            ConfigToken base = tokens.get(from + 1);
             HaproxySettings found = namedDefaults.get(base.text());
             if (found == null) {
                 throw base.error("no defaults section above is named " + Formatting.quoted(base.text()));
@@ -167,106 +167,106 @@ final class HaproxyImporter {
             return found;
         }
 
-        private static int indexOf(List<Word> words, String text) {
-            for (int i = 1; i < words.size(); i++) {
-                if (words.get(i).is(text)) {
+        private static int indexOf(List<ConfigToken> tokens, String text) {
+            for (int i = 1; i < tokens.size(); i++) {
+                if (tokens.get(i).is(text)) {
                     return i;
                 }
             }
             return -1;
         }
 
-        private void parseDirective(List<Word> words) {
-            Word first = words.get(0);
+        private void parseDirective(List<ConfigToken> tokens) {
+            ConfigToken first = tokens.get(0);
             switch (first.text()) {
                 case "balance" -> {
                     noteIfRepeated(first);
-                    settings.balance = words;
+                    settings.balance = tokens;
                 }
                 case "hash-type" -> {
                     noteIfRepeated(first);
-                    settings.hashType = words;
+                    settings.hashType = tokens;
                 }
                 case "hash-balance-factor" -> {
                     noteIfRepeated(first);
-                    settings.balanceFactor = words.size() > 1 ? words.get(1) : first;
+                    settings.balanceFactor = tokens.size() > 1 ? tokens.get(1) : first;
                 }
                 case "mode" -> {
-                    settings.http = indexOf(words, "http") > 0;
-                    settings.recordUnused(words);
+                    settings.http = indexOf(tokens, "http") > 0;
+                    settings.recordUnused(tokens);
                 }
                 case "cookie" -> settings.cookie = first;
-                case "default-server" -> settings.serverDefaults.parse(words.subList(1, words.size()), settings);
-                case "server" -> addServer(words);
-                case "server-template" -> addTemplate(words);
-                default -> settings.recordUnused(words);
+                case "default-server" -> settings.serverDefaults.parse(tokens.subList(1, tokens.size()), settings);
+                case "server" -> addServer(tokens);
+                case "server-template" -> addTemplate(tokens);
+                default -> settings.recordUnused(tokens);
             }
         }
 
         /** Adds a note if this setting overrides an earlier one in the same section. */
-        private void noteIfRepeated(Word setting) {
-            Word previous = seenSettings.put(setting.text(), setting);
+        private void noteIfRepeated(ConfigToken setting) {
+            ConfigToken previous = seenSettings.put(setting.text(), setting);
             if (previous != null) {
                 settings.recordUnused(target -> target.noteOverridden(setting, previous));
             }
         }
 
-        private void noteUnexpandedVariable(Word variable) {
+        private void noteUnexpandedVariable(ConfigToken variable) {
             settings.recordUnused(target -> target.note(
-                    variable.place(),
+                    variable.location(),
                     "the environment variable " + Formatting.abbreviate(variable.text())
                             + " was imported literally, because its value is unknown"));
         }
 
-        private void addServer(List<Word> words) {
+        private void addServer(List<ConfigToken> tokens) {
             if (pool == null) {
-                throw words.get(0).error("a server must be in a backend or listen section");
+                throw tokens.get(0).error("a server must be in a backend or listen section");
             }
-            if (words.size() < 3) {
-                throw words.get(0).error("a server must have a name and an address (the line is incomplete)");
+            if (tokens.size() < 3) {
+                throw tokens.get(0).error("a server must have a name and an address (the line is incomplete)");
             }
-            if (words.get(2).text().startsWith("_")) {
+            if (tokens.get(2).text().startsWith("_")) {
                 pool.warn(
-                        words.get(2).place(),
+                        tokens.get(2).location(),
                         "the address and the weight of server "
-                                + Formatting.quoted(words.get(1).text())
+                                + Formatting.quoted(tokens.get(1).text())
                                 + " come from an SRV record, which is not in this file");
             }
-            servers.add(server(words.get(1), words.get(1).text(), words));
+            servers.add(parseServer(tokens.get(1), tokens.get(1).text(), tokens));
         }
 
-        private void addTemplate(List<Word> words) {
+        private void addTemplate(List<ConfigToken> tokens) {
             if (pool == null) {
-                throw words.get(0).error("a server-template must be in a backend or listen section");
+                throw tokens.get(0).error("a server-template must be in a backend or listen section");
             }
-            if (words.size() < 4) {
-                throw words.get(0)
+            if (tokens.size() < 4) {
+                throw tokens.get(0)
                         .error(
                                 "a server-template must have a prefix, a number and an address (the line is incomplete)");
             }
-            Matcher range = TEMPLATE.matcher(words.get(2).text());
+            Matcher range = TEMPLATE.matcher(tokens.get(2).text());
             if (!range.matches()) {
-                throw words.get(2).mismatch("the server count of a template", "a number, or a range such as 1-5");
+                throw tokens.get(2).mismatch("the server count of a template", "a number, or a range such as 1-5");
             }
             int first = range.group(1) == null ? 1 : Integer.parseInt(range.group(1));
             int last = Integer.parseInt(range.group(2));
             if (last < first || last - first >= MAX_SERVERS_PER_TEMPLATE) {
-                throw words.get(2).mismatch("the server count of a template", "1 to " + MAX_SERVERS_PER_TEMPLATE);
+                throw tokens.get(2).mismatch("the server count of a template", "1 to " + MAX_SERVERS_PER_TEMPLATE);
             }
             templateServers += last - first + 1;
             if (templateServers > ConfigText.MAX_SERVERS) {
-                throw words.get(2)
+                throw tokens.get(2)
                         .error("the templates in a file must create at most " + ConfigText.MAX_SERVERS
                                 + " servers (were " + templateServers
                                 + " with this one): lower their counts, or import only the backend that you need");
             }
             pool.warn(
-                    words.get(0).place(),
+                    tokens.get(0).location(),
                     "a template's servers exist only if DNS returns them; assuming that all of them exist");
-            List<Word> rest = new ArrayList<>(words);
+            List<ConfigToken> rest = new ArrayList<>(tokens);
             rest.remove(2);
             for (int i = first; i <= last; i++) {
-                HaproxyServer server = server(words.get(1), words.get(1).text() + i, rest);
+                HaproxyServer server = parseServer(tokens.get(1), tokens.get(1).text() + i, rest);
                 if (i > first) {
                     server.options().id = null; // HAProxy applies the id only to the template's first server
                 }
@@ -274,10 +274,10 @@ final class HaproxyImporter {
             }
         }
 
-        private HaproxyServer server(Word nameWord, String name, List<Word> words) {
+        private HaproxyServer parseServer(ConfigToken nameToken, String name, List<ConfigToken> tokens) {
             ServerOptions options = new ServerOptions(settings.serverDefaults);
-            options.parse(words.subList(3, words.size()), settings);
-            return new HaproxyServer(nameWord.place(), name, words.get(2), options);
+            options.parse(tokens.subList(3, tokens.size()), settings);
+            return new HaproxyServer(nameToken.location(), name, tokens.get(2), options);
         }
 
         private void finishSection() {
@@ -291,7 +291,7 @@ final class HaproxyImporter {
             servers.forEach(server -> addNode(finished, server, settings.http));
             if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {
                 finished.warn(
-                        settings.cookie.place(),
+                        settings.cookie.location(),
                         "cookie was left out: a request with the cookie goes to that cookie's server,"
                                 + " regardless of the hash");
             }
@@ -303,14 +303,14 @@ final class HaproxyImporter {
             }
             ServerOptions options = server.options();
             long weight = weight(pool, server);
-            Node node = server.place()
+            Node node = server.location()
                     .check(() -> Node.of(server.name())
                             .withAddress(address(server, http))
                             .withWeight(weight));
             if (options.id != null) {
                 node = node.withAttribute("serverId", Long.toString(options.id.integer("id", 1, Integer.MAX_VALUE)));
             }
-            pool.addNode(server.place(), withHashKey(pool, server, node));
+            pool.addNode(server.location(), withHashKey(pool, server, node));
         }
 
         /**
@@ -325,14 +325,14 @@ final class HaproxyImporter {
 
         /** Adds the attribute that the server's {@code hash-key} option hashes. */
         private static Node withHashKey(Pool pool, HaproxyServer server, Node node) {
-            Word key = server.options().hashKey;
+            ConfigToken key = server.options().hashKey;
             if (key == null || key.text().startsWith("id")) {
                 return node;
             }
-            Word guid = server.options().guid;
+            ConfigToken guid = server.options().guid;
             Matcher address = IPV4.matcher(server.address().text());
             if (key.is("guid") && guid != null) {
-                return server.place().check(() -> node.withAttribute("guid", guid.text()));
+                return server.location().check(() -> node.withAttribute("guid", guid.text()));
             }
             boolean needsPort = key.is("addr-port");
             if (!key.is("guid") && address.matches() && (!needsPort || address.group(2) != null)) {
@@ -341,7 +341,7 @@ final class HaproxyImporter {
                         "server", address.group(2) == null ? octets : octets + ":" + address.group(2));
             }
             pool.markUnsupported(
-                    key.place(),
+                    key.location(),
                     "hash-key " + key.text() + " needs "
                             + (key.is("guid") ? "a guid" : needsPort ? "an IPv4 address and a port" : "an IPv4 address")
                             + " for server " + Formatting.quoted(server.name()));
@@ -351,18 +351,19 @@ final class HaproxyImporter {
         private static long weight(Pool pool, HaproxyServer server) {
             ServerOptions options = server.options();
             if (options.agent != null) {
-                pool.warn(options.agent.place(), "agent-check was left out: the agent may change the server's weight");
+                pool.warn(
+                        options.agent.location(), "agent-check was left out: the agent may change the server's weight");
             }
             String name = Formatting.quoted(server.name());
             if (options.backup) {
                 pool.note(
-                        server.place(),
+                        server.location(),
                         "backup server " + name
                                 + " is imported with weight 0: it receives keys only while all other servers are down");
                 return 0;
             }
             if (options.disabled) {
-                pool.note(server.place(), "server " + name + " is imported with weight 0: it is disabled");
+                pool.note(server.location(), "server " + name + " is imported with weight 0: it is disabled");
                 return 0;
             }
             return options.weight;

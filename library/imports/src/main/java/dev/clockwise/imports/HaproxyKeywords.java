@@ -23,10 +23,10 @@ final class HaproxyKeywords {
     private HaproxyKeywords() {}
 
     /** Adds a warning or note to the pool for a line that is not imported. */
-    static void report(Pool pool, List<Word> line, List<Word> balance) {
-        Word first = line.get(0);
+    static void report(Pool pool, List<ConfigToken> line, List<ConfigToken> balance) {
+        ConfigToken first = line.get(0);
         String second = line.size() > 1 ? line.get(1).text().replaceFirst("\\(.*", "") : "";
-        Word keyword = new Word(first.text() + " " + second, first.place());
+        ConfigToken keyword = new ConfigToken(first.text() + " " + second, first.location());
         switch (first.text()) {
             case "use-server" -> warn(pool, first, "it routes some requests by a condition, regardless of the hash");
             case "dispatch" -> warn(pool, first, "it sends requests to one address");
@@ -75,17 +75,17 @@ final class HaproxyKeywords {
         }
     }
 
-    private static void reportRule(Pool pool, List<Word> rule, Word keyword, List<Word> balance) {
+    private static void reportRule(Pool pool, List<ConfigToken> rule, ConfigToken keyword, List<ConfigToken> balance) {
         boolean hasPhase = keyword.text().equals("tcp-request content")
                 || keyword.text().equals("tcp-request connection")
                 || keyword.text().equals("tcp-request session");
         int actionIndex = hasPhase ? 2 : 1;
-        Word action = actionIndex < rule.size() ? rule.get(actionIndex) : keyword;
+        ConfigToken action = actionIndex < rule.size() ? rule.get(actionIndex) : keyword;
         String name = action.text().replaceFirst("\\(.*", "");
         String argument =
                 actionIndex + 1 < rule.size() ? rule.get(actionIndex + 1).text() : "";
-        Word label = hasPhase ? new Word(keyword.text() + " " + name, keyword.place()) : keyword;
-        boolean usesMatcher = rule.stream().anyMatch(word -> word.is("-m"));
+        ConfigToken label = hasPhase ? new ConfigToken(keyword.text() + " " + name, keyword.location()) : keyword;
+        boolean usesMatcher = rule.stream().anyMatch(token -> token.is("-m"));
         if (changesKeys(name, usesMatcher || name.endsWith("-bin") ? "%" : argument, balance)) {
             warn(pool, label, "it may change what is hashed");
         } else {
@@ -94,7 +94,7 @@ final class HaproxyKeywords {
     }
 
     /** Returns whether an action may change the part of a request that {@code balance} hashes. */
-    private static boolean changesKeys(String action, String argument, List<Word> balance) {
+    private static boolean changesKeys(String action, String argument, List<ConfigToken> balance) {
         String key = balance.size() > 1 ? balance.get(1).text().toLowerCase(Locale.ROOT) : "";
         boolean expression = key.startsWith("hash") || key.startsWith("log-hash");
         if (HEADER_ACTION.matcher(action).matches()) {
@@ -111,7 +111,7 @@ final class HaproxyKeywords {
                 && (expression || action.startsWith("lua") || action.startsWith("send-"));
     }
 
-    private static void warn(Pool pool, Word word, String effect) {
-        pool.warn(word.place(), Formatting.abbreviate(word.text()) + " was left out: " + effect);
+    private static void warn(Pool pool, ConfigToken token, String effect) {
+        pool.warn(token.location(), Formatting.abbreviate(token.text()) + " was left out: " + effect);
     }
 }

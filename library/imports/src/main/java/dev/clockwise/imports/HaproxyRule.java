@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Translates the balancing settings of an HAProxy section into a dialect and its parameters. */
+/**
+ * Translates the balancing settings of an HAProxy section into a dialect (the placement rule that reproduces HAProxy's)
+ * and its parameters.
+ */
 final class HaproxyRule {
 
     private static final List<String> METHODS = List.of("map-based", "consistent");
@@ -17,42 +20,43 @@ final class HaproxyRule {
 
     /** Sets the pool's dialect, or marks the pool as unsupported. */
     static void chooseRule(Pool pool, HaproxySettings settings, List<HaproxyServer> servers) {
-        applyBalance(pool, settings.balance, servers.get(0).place());
+        applyBalance(pool, settings.balance, servers.get(0).location());
         applyHashType(pool, settings.hashType);
         applyHashKey(pool, servers);
-        Word factor = settings.balanceFactor;
+        ConfigToken factor = settings.balanceFactor;
         if (factor != null && !factor.is("0")) {
             pool.warn(
-                    factor.place(),
+                    factor.location(),
                     "hash-balance-factor was left out: HAProxy redirects requests from an overloaded"
                             + " server to the next one");
         }
     }
 
-    private static void applyBalance(Pool pool, List<Word> balance, Place server) {
+    private static void applyBalance(Pool pool, List<ConfigToken> balance, Place serverLocation) {
         if (balance.isEmpty()) {
-            pool.markUnsupported(server, "without balance, HAProxy uses round robin, so keys have no fixed owner");
+            pool.markUnsupported(
+                    serverLocation, "without balance, HAProxy uses round robin, so keys have no fixed owner");
             return;
         }
         if (balance.size() < 2) {
             throw balance.get(0).error("balance must have an algorithm (had none)");
         }
-        Word algorithm = balance.get(1);
+        ConfigToken algorithm = balance.get(1);
         String text = algorithm.text();
         int open = text.indexOf('(');
         String name = open < 0 ? text : text.substring(0, open);
         switch (name) {
             case "uri", "url_param", "hdr", "rdp-cookie", "hash", "log-hash" ->
                 pool.note(
-                        balance.get(0).place(),
-                        "the key is the part of the request that balance selects: " + key(balance));
+                        balance.get(0).location(),
+                        "the key is the part of the request that balance selects: " + describeKey(balance));
             case "source" ->
                 pool.markUnsupported(
-                        algorithm.place(),
+                        algorithm.location(),
                         "balance source hashes the binary client address instead of a string, which no"
                                 + " dialect supports");
             case "roundrobin", "static-rr", "leastconn", "first", "random", "sticky" ->
-                pool.markUnsupported(algorithm.place(), "balance " + name + " does not place keys by a hash");
+                pool.markUnsupported(algorithm.location(), "balance " + name + " does not place keys by a hash");
             default ->
                 throw algorithm.mismatch(
                         "balance",
@@ -62,11 +66,12 @@ final class HaproxyRule {
         }
     }
 
-    private static String key(List<Word> balance) {
-        return Formatting.abbreviate(balance.stream().skip(1).map(Word::text).collect(Collectors.joining(" ")));
+    private static String describeKey(List<ConfigToken> balance) {
+        return Formatting.abbreviate(
+                balance.stream().skip(1).map(ConfigToken::text).collect(Collectors.joining(" ")));
     }
 
-    private static void applyHashType(Pool pool, List<Word> hashType) {
+    private static void applyHashType(Pool pool, List<ConfigToken> hashType) {
         pool.setDialect("haproxy-map");
         if (hashType.isEmpty()) {
             return;
@@ -78,19 +83,19 @@ final class HaproxyRule {
         if (consistent) {
             pool.setDialect("haproxy-consistent");
             pool.note(
-                    hashType.get(0).place(),
+                    hashType.get(0).location(),
                     "HAProxy releases from 3.0.0 until October 2025 generate different points: for"
                             + " those, set the dialect haproxy-3.0");
         }
         if (hashType.size() > 2) {
-            Word function = hashType.get(2);
+            ConfigToken function = hashType.get(2);
             function.oneOf("the function of hash-type", FUNCTIONS);
             pool.setParameter("function", function);
         }
         if (hashType.size() > 3) {
-            Word modifier = hashType.get(3);
+            ConfigToken modifier = hashType.get(3);
             modifier.oneOf("the modifier of hash-type", List.of("avalanche"));
-            pool.setParameter("avalanche", modifier.place(), "yes");
+            pool.setParameter("avalanche", modifier.location(), "yes");
         }
         if (hashType.size() > 4) {
             throw hashType.get(4)
@@ -103,12 +108,12 @@ final class HaproxyRule {
     private static void applyHashKey(Pool pool, List<HaproxyServer> servers) {
         Set<String> keys = servers.stream()
                 .map(server -> server.options().hashKey)
-                .map(word -> word == null ? "id" : word.oneOf("hash-key", HASH_KEYS))
+                .map(token -> token == null ? "id" : token.oneOf("hash-key", HASH_KEYS))
                 .collect(Collectors.toSet());
-        Word first = servers.get(0).options().hashKey;
+        ConfigToken first = servers.get(0).options().hashKey;
         if (keys.size() > 1) {
             pool.markUnsupported(
-                    servers.get(0).place(),
+                    servers.get(0).location(),
                     "its servers use different hash-key settings ("
                             + keys.stream().sorted().collect(Collectors.joining(", ")) + ")");
         } else if (first != null && !first.is("id") && pool.hasDialect("haproxy-consistent")) {

@@ -31,19 +31,19 @@ final class HaproxySettings {
     private static final Set<String> IMPORTED_OPTIONS =
             Set.of("weight", "id", "guid", "hash-key", "backup", "no-backup", "disabled", "enabled", "no-disabled");
 
-    /** The words of the {@code balance} line, or empty if there is none. */
-    List<Word> balance = List.of();
+    /** The tokens of the {@code balance} line, or empty if there is none. */
+    List<ConfigToken> balance = List.of();
 
-    /** The words of the {@code hash-type} line, or empty if there is none. */
-    List<Word> hashType = List.of();
+    /** The tokens of the {@code hash-type} line, or empty if there is none. */
+    List<ConfigToken> hashType = List.of();
 
     /** The {@code hash-balance-factor}, or null if there is none. */
     @Nullable
-    Word balanceFactor;
+    ConfigToken balanceFactor;
 
     /** The {@code cookie} directive for session affinity, or null if there is none. */
     @Nullable
-    Word cookie;
+    ConfigToken cookie;
 
     /** Whether the mode is http. */
     boolean http;
@@ -55,7 +55,7 @@ final class HaproxySettings {
     private final List<Consumer<Pool>> deferredRemarks = new ArrayList<>();
 
     /** Lines that are not imported. */
-    private final List<List<Word>> unusedLines = new ArrayList<>();
+    private final List<List<ConfigToken>> unusedLines = new ArrayList<>();
 
     HaproxySettings() {}
 
@@ -77,7 +77,7 @@ final class HaproxySettings {
     }
 
     /** Records a line that is not imported. */
-    void recordUnused(List<Word> line) {
+    void recordUnused(List<ConfigToken> line) {
         unusedLines.add(line);
     }
 
@@ -97,16 +97,16 @@ final class HaproxySettings {
         boolean tls;
 
         @Nullable
-        Word id;
+        ConfigToken id;
 
         @Nullable
-        Word guid;
+        ConfigToken guid;
 
         @Nullable
-        Word hashKey;
+        ConfigToken hashKey;
 
         @Nullable
-        Word agent;
+        ConfigToken agent;
 
         ServerOptions() {}
 
@@ -121,34 +121,34 @@ final class HaproxySettings {
         }
 
         /** Parses the options that affect placement, and records a remark for all others. */
-        void parse(List<Word> words, HaproxySettings section) {
-            Map<String, Word> seen = new HashMap<>();
-            for (int i = 0; i < words.size(); i++) {
-                Word word = words.get(i);
-                Word previous = seen.put(word.text(), word);
-                if (previous != null && IMPORTED_OPTIONS.contains(word.text())) {
-                    section.recordUnused(pool -> pool.noteOverridden(word, previous));
+        void parse(List<ConfigToken> tokens, HaproxySettings section) {
+            Map<String, ConfigToken> seen = new HashMap<>();
+            for (int i = 0; i < tokens.size(); i++) {
+                ConfigToken token = tokens.get(i);
+                ConfigToken previous = seen.put(token.text(), token);
+                if (previous != null && IMPORTED_OPTIONS.contains(token.text())) {
+                    section.recordUnused(pool -> pool.noteOverridden(token, previous));
                 }
-                switch (word.text()) {
-                    case "weight" -> weight = value(words, ++i).integer("weight", 0, 256);
-                    case "id" -> id = value(words, ++i);
-                    case "guid" -> guid = value(words, ++i);
-                    case "hash-key" -> hashKey = value(words, ++i);
+                switch (token.text()) {
+                    case "weight" -> weight = requireValue(tokens, ++i).integer("weight", 0, 256);
+                    case "id" -> id = requireValue(tokens, ++i);
+                    case "guid" -> guid = requireValue(tokens, ++i);
+                    case "hash-key" -> hashKey = requireValue(tokens, ++i);
                     case "backup" -> backup = true;
                     case "no-backup" -> backup = false;
                     case "disabled" -> disabled = true;
                     case "enabled", "no-disabled" -> disabled = false;
-                    case "agent-check" -> agent = word;
+                    case "agent-check" -> agent = token;
                     default -> {
-                        cookie |= word.is("cookie");
-                        tls = word.is("ssl") || (tls && !word.is("no-ssl"));
-                        i += OPTIONS_WITH_NAME.contains(word.text()) ? 1 : 0;
-                        // Do not quote the word: it may be a secret option value.
+                        cookie |= token.is("cookie");
+                        tls = token.is("ssl") || (tls && !token.is("no-ssl"));
+                        i += OPTIONS_WITH_NAME.contains(token.text()) ? 1 : 0;
+                        // Do not quote the token: it may be a secret option value.
                         section.recordUnused(pool -> {
-                            if (Word.isAscii(word.text())) {
-                                pool.ignore(word.place(), "other server options");
+                            if (ConfigToken.isAscii(token.text())) {
+                                pool.ignore(token.location(), "other server options");
                             } else {
-                                pool.warnUnknown(word.place(), "an option with a non-ASCII character");
+                                pool.warnUnknown(token.location(), "an option with a non-ASCII character");
                             }
                         });
                     }
@@ -156,13 +156,13 @@ final class HaproxySettings {
             }
         }
 
-        private static Word value(List<Word> words, int index) {
-            if (index >= words.size()) {
-                throw words.get(index - 1)
-                        .error(Formatting.quoted(words.get(index - 1).text())
+        private static ConfigToken requireValue(List<ConfigToken> tokens, int index) {
+            if (index >= tokens.size()) {
+                throw tokens.get(index - 1)
+                        .error(Formatting.quoted(tokens.get(index - 1).text())
                                 + " must be followed by a value (was the end of the line)");
             }
-            return words.get(index);
+            return tokens.get(index);
         }
     }
 }

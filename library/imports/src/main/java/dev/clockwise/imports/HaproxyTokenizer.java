@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a line of an HAProxy configuration into words, handling quotes, escapes and comments. */
+/** Splits a line of an HAProxy configuration into tokens, handling quotes, escapes and comments. */
 final class HaproxyTokenizer {
 
     private static final String HEX = "0123456789abcdefABCDEF";
@@ -17,7 +17,7 @@ final class HaproxyTokenizer {
     private final ConfigText source;
     private final int lineNumber;
     private final String text;
-    private final List<Word> variables = new ArrayList<>();
+    private final List<ConfigToken> variables = new ArrayList<>();
     private int index;
     private int countedIndex;
     private int column = 1;
@@ -31,10 +31,10 @@ final class HaproxyTokenizer {
     /**
      * A tokenized line.
      *
-     * @param words the words of the line
-     * @param variables the environment variable references, each with the location of its enclosing word
+     * @param tokens the tokens of the line
+     * @param variables the environment variable references, each with the location of its enclosing token
      */
-    record Line(List<Word> words, List<Word> variables) {}
+    record Line(List<ConfigToken> tokens, List<ConfigToken> variables) {}
 
     /**
      * Tokenizes a line.
@@ -43,47 +43,47 @@ final class HaproxyTokenizer {
      */
     static Line of(ConfigText source, int lineNumber) {
         HaproxyTokenizer tokenizer = new HaproxyTokenizer(source, lineNumber);
-        return new Line(tokenizer.words(), tokenizer.variables);
+        return new Line(tokenizer.tokens(), tokenizer.variables);
     }
 
-    private List<Word> words() {
-        List<Word> words = new ArrayList<>();
+    private List<ConfigToken> tokens() {
+        List<ConfigToken> tokens = new ArrayList<>();
         while (true) {
             while (index < text.length() && isSpace(text.charAt(index))) {
                 index++;
             }
             if (index == text.length() || text.charAt(index) == '#') {
-                return words;
+                return tokens;
             }
-            words.add(readWord());
+            tokens.add(readToken());
         }
     }
 
-    private Word readWord() {
-        Place place = locationOf(index);
-        StringBuilder word = new StringBuilder();
+    private ConfigToken readToken() {
+        Place location = locationOf(index);
+        StringBuilder token = new StringBuilder();
         while (index < text.length() && !isSpace(text.charAt(index)) && text.charAt(index) != '#') {
             char c = text.charAt(index++);
             switch (c) {
-                case '\\' -> unescape(word);
-                case '"', '\'' -> readQuoted(word, c, place);
-                default -> word.append(c);
+                case '\\' -> unescape(token);
+                case '"', '\'' -> readQuoted(token, c, location);
+                default -> token.append(c);
             }
         }
-        return new Word(word.toString(), place);
+        return new ConfigToken(token.toString(), location);
     }
 
-    private void readQuoted(StringBuilder word, char quote, Place wordStart) {
+    private void readQuoted(StringBuilder token, char quote, Place tokenStart) {
         Place start = locationOf(index - 1);
         while (index < text.length() && text.charAt(index) != quote) {
             if (quote == '"') {
-                findVariable(wordStart);
+                findVariable(tokenStart);
             }
             char c = text.charAt(index++);
             if (c == '\\' && quote == '"') {
-                unescape(word);
+                unescape(token);
             } else {
-                word.append(c);
+                token.append(c);
             }
         }
         if (index == text.length()) {
@@ -93,36 +93,36 @@ final class HaproxyTokenizer {
     }
 
     /** Records an environment variable reference. HAProxy expands these only inside double quotes. */
-    private void findVariable(Place wordStart) {
+    private void findVariable(Place tokenStart) {
         Matcher variable = VARIABLE.matcher(text).region(index, text.length());
         if (variable.lookingAt()) {
-            variables.add(new Word(variable.group(), wordStart));
+            variables.add(new ConfigToken(variable.group(), tokenStart));
         }
     }
 
-    private void unescape(StringBuilder word) {
+    private void unescape(StringBuilder token) {
         if (index == text.length()) {
-            word.append('\\');
+            token.append('\\');
             return;
         }
         char c = text.charAt(index++);
         switch (c) {
-            case 'n' -> word.append('\n');
-            case 'r' -> word.append('\r');
-            case 't' -> word.append('\t');
-            case 'x' -> readHex(word);
-            default -> word.append(c);
+            case 'n' -> token.append('\n');
+            case 'r' -> token.append('\r');
+            case 't' -> token.append('\t');
+            case 'x' -> readHex(token);
+            default -> token.append(c);
         }
     }
 
-    private void readHex(StringBuilder word) {
+    private void readHex(StringBuilder token) {
         boolean hasTwoDigits = index + 2 <= text.length()
                 && HEX.indexOf(text.charAt(index)) >= 0
                 && HEX.indexOf(text.charAt(index + 1)) >= 0;
         if (!hasTwoDigits) {
             throw locationOf(index - 2).error("\\x must be followed by two hexadecimal digits");
         }
-        word.append((char) Integer.parseInt(text, index, index + 2, 16));
+        token.append((char) Integer.parseInt(text, index, index + 2, 16));
         index += 2;
     }
 
@@ -133,7 +133,7 @@ final class HaproxyTokenizer {
     private Place locationOf(int position) {
         column += text.codePointCount(countedIndex, position);
         countedIndex = position;
-        return source.place(lineNumber, column);
+        return source.location(lineNumber, column);
     }
 
     private static boolean isSpace(char c) {

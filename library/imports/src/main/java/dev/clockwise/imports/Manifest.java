@@ -32,7 +32,7 @@ final class Manifest {
      */
     record Entry(
             String name,
-            Place place,
+            Place location,
             ConfigText text,
             Supplier<ConfigText> positionedText,
             boolean keepsLineNumbers,
@@ -85,8 +85,8 @@ final class Manifest {
                 List<String> part = lines.subList(start, end);
                 if (part.stream().anyMatch(line -> DATA_KIND.matcher(line).find())) {
                     checkCount(++documents, "ConfigMaps");
-                    ConfigText document = source.partFrom(start + 1, part);
-                    readObject(document.isJson() ? document.json() : document.yaml());
+                    ConfigText document = source.extractAtLine(start + 1, part);
+                    readObject(document.isJson() ? document.parseJson() : document.parseYaml());
                 }
                 start = end + 1;
             }
@@ -109,7 +109,7 @@ final class Manifest {
         if (object.find("items") instanceof Sequence list) {
             list.items().forEach(this::readObject);
         }
-        Word name = ConfigFields.word(ConfigFields.mapping(object, "metadata"), "name");
+        ConfigToken name = ConfigFields.scalar(ConfigFields.mapping(object, "metadata"), "name");
         for (String field : List.of("data", "stringData", "binaryData")) {
             if (object.find(field) instanceof Mapping data) {
                 readTexts(name == null ? "" : name.text() + "/", data, false);
@@ -120,7 +120,7 @@ final class Manifest {
     private List<Entry> readHelmValues() {
         Value root;
         try {
-            root = source.yaml();
+            root = source.parseYaml();
         } catch (DocumentException notYaml) {
             return List.of();
         }
@@ -140,14 +140,15 @@ final class Manifest {
         });
     }
 
-    private void readText(String name, Place place, Scalar text) {
-        ConfigText extracted = source.part(source.name() + " (entry " + Formatting.abbreviate(name) + ")", text.text());
+    private void readText(String name, Place location, Scalar text) {
+        ConfigText extracted =
+                source.extract(source.name() + " (entry " + Formatting.abbreviate(name) + ")", text.text());
         SHARED_SETTINGS.forEach((format, setting) -> {
             if (setting.matcher(extracted.text()).find()) {
                 sharedSettingEntries.putIfAbsent(format, name);
             }
         });
-        if (Format.of(extracted).isEmpty()) {
+        if (Format.detect(extracted).isEmpty()) {
             unrecognizedNames.add(Formatting.abbreviate(name));
             return;
         }
@@ -155,7 +156,7 @@ final class Manifest {
         boolean block = isBlock(text);
         entries.add(new Entry(
                 name,
-                place,
+                location,
                 extracted,
                 () -> block ? atOriginalLines(text, extracted.lines()) : extracted,
                 block,
@@ -163,11 +164,11 @@ final class Manifest {
     }
 
     private Entry withRelated(Entry entry) {
-        Optional<Format> format = Format.of(entry.text);
+        Optional<Format> format = Format.detect(entry.text);
         Optional<String> related = format.map(SHARED_SETTINGS::get)
                 .filter(setting -> !setting.matcher(entry.text.text()).find())
                 .flatMap(missing -> format.map(sharedSettingEntries::get));
-        return new Entry(entry.name, entry.place, entry.text, entry.positionedText, entry.keepsLineNumbers, related);
+        return new Entry(entry.name, entry.location, entry.text, entry.positionedText, entry.keepsLineNumbers, related);
     }
 
     /** Returns whether the value is a YAML block scalar, introduced by {@code |}. */
@@ -186,7 +187,7 @@ final class Manifest {
         int headerLine = block.place().line();
         List<String> indented = new ArrayList<>(source.lines().subList(headerLine, headerLine + lines.size()));
         indented.replaceAll(line -> line.strip().equals("---") ? "" : line);
-        return source.partFrom(headerLine + 1, indented);
+        return source.extractAtLine(headerLine + 1, indented);
     }
 
     private void checkCount(int count, String noun) {

@@ -20,7 +20,7 @@ final class McrouterImporter {
 
     private static final Pattern SIGNATURE = Pattern.compile("\"(pools|routes?)\"[ \\t]*:");
 
-    /** Maps each mcrouter hash function to its dialect. */
+    /** Maps each mcrouter hash function to its dialect, the placement rule that reproduces it. */
     private static final Map<String, String> DIALECTS = Map.of(
             "Ch3", "mcrouter-ch3",
             "Crc32", "mcrouter-crc32",
@@ -28,8 +28,8 @@ final class McrouterImporter {
             "Rendezvous", "mcrouter-rendezvous",
             "WeightedRendezvous", "mcrouter-weighted-rendezvous");
 
-    private static final Set<String> WEIGHTED = Set.of("WeightedCh3", "WeightedRendezvous");
-    private static final Set<String> TAGGED = Set.of("Rendezvous", "WeightedRendezvous");
+    private static final Set<String> WEIGHTED_FUNCTIONS = Set.of("WeightedCh3", "WeightedRendezvous");
+    private static final Set<String> TAG_HASHING_FUNCTIONS = Set.of("Rendezvous", "WeightedRendezvous");
     private static final Set<String> IMPORTED_FIELDS = Set.of("servers", "weights", "tags", "name");
 
     /** Pool settings that do not affect placement. */
@@ -58,7 +58,7 @@ final class McrouterImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Mapping root = source.json().mapping("a configuration");
+        Mapping root = source.parseJson().mapping("a configuration");
         if (root.find("macros") != null || root.find("consts") != null || isMacro(root.find("pools"))) {
             throw root.place()
                     .error("macros are not supported: import the configuration after mcrouter has expanded them");
@@ -70,7 +70,7 @@ final class McrouterImporter {
         if (pools != null) {
             pools.mapping("pools").fields().forEach((name, field) -> {
                 Mapping settings = field.value().mapping("pool " + Formatting.quoted(name));
-                imported.add(importPool(new Word(name, field.name()), settings, routes));
+                imported.add(importPool(new ConfigToken(name, field.name()), settings, routes));
             });
         }
         routes.inlinePools().forEach((name, mapping) -> imported.add(importPool(name, mapping, routes)));
@@ -81,10 +81,10 @@ final class McrouterImporter {
         return value instanceof Scalar call && call.text().startsWith("@");
     }
 
-    private static Pool importPool(Word name, Mapping settings, McrouterRoutes routes) {
-        Pool pool = new Pool(name.text(), name.place());
+    private static Pool importPool(ConfigToken name, Mapping settings, McrouterRoutes routes) {
+        Pool pool = new Pool(name.text(), name.location());
         McrouterRoutes.reportUnusedFields(pool, settings, IMPORTED_FIELDS, IGNORED_FIELDS);
-        PoolUse use = routes.use(pool, name);
+        PoolUse use = routes.resolveUse(pool, name);
         if (use != null) {
             chooseRule(pool, settings, use);
         }
@@ -94,11 +94,12 @@ final class McrouterImporter {
     private static void chooseRule(Pool pool, Mapping settings, PoolUse use) {
         Value weights = use.weights() == null ? settings.find("weights") : use.weights();
         String function = use.function() != null ? use.function().text() : weights == null ? "Ch3" : "WeightedCh3";
-        Place place = use.function() == null ? use.place() : use.function().place();
+        Place location =
+                use.function() == null ? use.location() : use.function().location();
         String dialect = DIALECTS.get(function);
         if (dialect == null) {
             pool.markUnsupported(
-                    place,
+                    location,
                     "hash_func " + Formatting.abbreviate(function) + " is not one of "
                             + String.join(
                                     ", ", DIALECTS.keySet().stream().sorted().toList()));
@@ -106,20 +107,23 @@ final class McrouterImporter {
         }
         pool.setDialect(dialect);
         pool.markAsMemcached();
-        Word salt = use.salt();
+        ConfigToken salt = use.salt();
         if (salt != null && !salt.text().isEmpty()) {
             pool.warn(
-                    salt.place(),
+                    salt.location(),
                     "salt " + Formatting.quoted(salt.text())
                             + " was left out: append it to the keys that you look up, as mcrouter does before hashing");
         }
         Value tags = use.tags() == null ? settings.find("tags") : use.tags();
-        if (tags == null && TAGGED.contains(function)) {
-            pool.markUnsupported(place, "hash_func " + function + " hashes server tags, but the pool has none");
+        if (tags == null && TAG_HASHING_FUNCTIONS.contains(function)) {
+            pool.markUnsupported(location, "hash_func " + function + " hashes server tags, but the pool has none");
         }
         addServers(
-                pool, settings, WEIGHTED.contains(function) ? weights : null, TAGGED.contains(function) ? tags : null);
-        if (weights != null && !WEIGHTED.contains(function)) {
+                pool,
+                settings,
+                WEIGHTED_FUNCTIONS.contains(function) ? weights : null,
+                TAG_HASHING_FUNCTIONS.contains(function) ? tags : null);
+        if (weights != null && !WEIGHTED_FUNCTIONS.contains(function)) {
             pool.note(weights.place(), "weights have no effect with the hash function " + function);
         }
     }
@@ -128,19 +132,19 @@ final class McrouterImporter {
         Value servers = settings.find("servers");
         if (isMacro(servers)) {
             pool.markUnsupported(
-                    pool.place(), "its servers come from a macro, which is not supported: write them as a list");
+                    pool.location(), "its servers come from a macro, which is not supported: write them as a list");
         }
         if (!(servers instanceof Sequence list) || list.items().isEmpty()) {
-            pool.markUnsupported(pool.place(), "it has no list of servers");
+            pool.markUnsupported(pool.location(), "it has no list of servers");
             return;
         }
         List<Value> weightValues = weights == null ? List.of() : requireOnePerServer("weights", weights, list);
         List<Value> tagValues = tags == null ? List.of() : requireOnePerServer("tags", tags, list);
         for (int i = 0; i < list.items().size() && !pool.isUnsupported(); i++) {
-            Word server = Word.of(list.items().get(i), "a server");
-            Word weight = weightValues.isEmpty() ? null : Word.of(weightValues.get(i), "a weight");
-            Word tag = tagValues.isEmpty() ? null : Word.of(tagValues.get(i), "a tag");
-            pool.addNode(server.place(), server.place().check(() -> {
+            ConfigToken server = ConfigToken.of(list.items().get(i), "a server");
+            ConfigToken weight = weightValues.isEmpty() ? null : ConfigToken.of(weightValues.get(i), "a weight");
+            ConfigToken tag = tagValues.isEmpty() ? null : ConfigToken.of(tagValues.get(i), "a tag");
+            pool.addNode(server.location(), server.location().check(() -> {
                 Node node = Node.of(server.text());
                 node = weight == null ? node : node.withWeight(weight.text());
                 return tag == null ? node : node.withAttribute("server", tag.text());

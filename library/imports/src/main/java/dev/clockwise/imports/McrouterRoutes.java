@@ -27,15 +27,15 @@ final class McrouterRoutes {
      * @param mappings the mappings to check for fields that are not imported
      */
     record PoolUse(
-            Place place,
-            @Nullable Word function,
-            @Nullable Word salt,
+            Place location,
+            @Nullable ConfigToken function,
+            @Nullable ConfigToken salt,
             @Nullable Value weights,
             @Nullable Value tags,
             List<Mapping> mappings) {
 
-        PoolUse(Place place, @Nullable Word function, List<Mapping> mappings) {
-            this(place, function, null, null, null, mappings);
+        PoolUse(Place location, @Nullable ConfigToken function, List<Mapping> mappings) {
+            this(location, function, null, null, null, mappings);
         }
 
         private boolean hashesLike(PoolUse other) {
@@ -53,8 +53,8 @@ final class McrouterRoutes {
                     : List.of();
         }
 
-        private static String text(@Nullable Word word) {
-            return word == null ? "" : word.text();
+        private static String text(@Nullable ConfigToken token) {
+            return token == null ? "" : token.text();
         }
     }
 
@@ -74,7 +74,7 @@ final class McrouterRoutes {
             List.of("ModifyKeyRoute", "KeySplitRoute", "ShardSplitRoute");
 
     private final Map<String, List<PoolUse>> uses = new LinkedHashMap<>();
-    private final Map<Word, Mapping> inlinePools = new LinkedHashMap<>();
+    private final Map<ConfigToken, Mapping> inlinePools = new LinkedHashMap<>();
     private final Set<String> otherRouteTypes = new LinkedHashSet<>();
     private boolean hasRoutes;
 
@@ -90,7 +90,7 @@ final class McrouterRoutes {
     }
 
     /** Returns the pools that are defined inside routes. */
-    Map<Word, Mapping> inlinePools() {
+    Map<ConfigToken, Mapping> inlinePools() {
         return inlinePools;
     }
 
@@ -99,30 +99,30 @@ final class McrouterRoutes {
      * null.
      */
     @Nullable
-    PoolUse use(Pool pool, Word name) {
+    PoolUse resolveUse(Pool pool, ConfigToken name) {
         List<PoolUse> poolUses = uses.getOrDefault(name.text(), List.of());
         if (!otherRouteTypes.isEmpty()) {
             pool.note(
-                    name.place(),
+                    name.location(),
                     "routes that choose between pools were left out: "
                             + Formatting.list(List.copyOf(otherRouteTypes), 8));
         }
         KEY_MODIFYING_ROUTES.stream()
                 .filter(otherRouteTypes::contains)
                 .forEach(route ->
-                        pool.warn(name.place(), route + " was left out: it may change the key that is hashed"));
+                        pool.warn(name.location(), route + " was left out: it may change the key that is hashed"));
         if (poolUses.isEmpty()) {
             if (hasRoutes) {
-                pool.markUnsupported(name.place(), "no PoolRoute or HashRoute uses it");
+                pool.markUnsupported(name.location(), "no PoolRoute or HashRoute uses it");
                 return null;
             }
-            pool.warn(name.place(), "the file has no route that specifies the hash: assuming a default PoolRoute");
-            return new PoolUse(name.place(), null, List.of());
+            pool.warn(name.location(), "the file has no route that specifies the hash: assuming a default PoolRoute");
+            return new PoolUse(name.location(), null, List.of());
         }
         for (PoolUse use : poolUses) {
             if (!use.hashesLike(poolUses.get(0))) {
                 pool.warn(
-                        use.place,
+                        use.location,
                         "this route was left out: it uses the pool with a different hash, salt, weights or tags");
             }
         }
@@ -135,7 +135,7 @@ final class McrouterRoutes {
      * other field.
      */
     static void reportUnusedFields(Pool pool, Mapping mapping, Set<String> importedFields, Set<String> ignoredFields) {
-        for (Word name : ConfigFields.unusedFields(mapping, importedFields)) {
+        for (ConfigToken name : ConfigFields.unusedFields(mapping, importedFields)) {
             if (ignoredFields.contains(ConfigFields.toCamelCase(name.text()))) {
                 pool.ignore(name);
             } else {
@@ -147,7 +147,7 @@ final class McrouterRoutes {
     private void visit(Value tree) {
         if (tree instanceof Scalar scalar) {
             if (scalar.quoted()) {
-                visitText(Word.of(scalar));
+                visitText(ConfigToken.of(scalar));
             }
         } else if (tree instanceof Sequence list) {
             list.items().forEach(this::visit);
@@ -157,16 +157,16 @@ final class McrouterRoutes {
     }
 
     /** Parses the shorthand {@code PoolRoute|name} or {@code HashRoute|Pool|name}, possibly nested in other routes. */
-    private void visitText(Word word) {
-        String[] parts = word.text().split("\\|", -1);
+    private void visitText(ConfigToken token) {
+        String[] parts = token.text().split("\\|", -1);
         for (int i = 0; i < parts.length - 1; i++) {
             boolean last = i == parts.length - 2;
             if (parts[i].equals("PoolRoute") && last) {
-                add(parts[i + 1], new PoolUse(word.place(), null, List.of()));
+                add(parts[i + 1], new PoolUse(token.location(), null, List.of()));
                 return;
             }
             if (parts[i].equals("HashRoute") && i == parts.length - 3 && parts[i + 1].equals("Pool")) {
-                add(parts[i + 2], new PoolUse(word.place(), new Word(CH3, word.place()), List.of()));
+                add(parts[i + 2], new PoolUse(token.location(), new ConfigToken(CH3, token.location()), List.of()));
                 return;
             }
             if (parts[i].endsWith("Route")) {
@@ -176,7 +176,7 @@ final class McrouterRoutes {
     }
 
     private void visitMapping(Mapping route) {
-        Word type = route.find("type") instanceof Scalar scalar ? Word.of(scalar) : null;
+        ConfigToken type = route.find("type") instanceof Scalar scalar ? ConfigToken.of(scalar) : null;
         if (type != null && type.is("PoolRoute")) {
             addPoolRoute(route);
             return;
@@ -184,11 +184,11 @@ final class McrouterRoutes {
         if (type != null && type.is("HashRoute")) {
             Value children = route.find("children");
             if (children instanceof Scalar scalar && scalar.text().startsWith("Pool|")) {
-                PoolUse use = use(route, route);
-                Word function = use.function == null ? new Word(CH3, route.place()) : use.function;
+                PoolUse use = resolveUse(route, route);
+                ConfigToken function = use.function == null ? new ConfigToken(CH3, route.place()) : use.function;
                 add(
                         scalar.text().substring("Pool|".length()),
-                        new PoolUse(use.place, function, use.salt, use.weights, use.tags, use.mappings));
+                        new PoolUse(use.location, function, use.salt, use.weights, use.tags, use.mappings));
                 return;
             }
         }
@@ -207,30 +207,32 @@ final class McrouterRoutes {
         if (pool == null) {
             throw route.place().error("a PoolRoute must have a pool (had none)");
         }
-        Word name = pool instanceof Mapping mapping ? nameOf(mapping) : Word.of(pool, "pool");
+        ConfigToken name = pool instanceof Mapping mapping ? nameOf(mapping) : ConfigToken.of(pool, "pool");
         if (pool instanceof Mapping mapping && mapping.find("servers") != null) {
             inlinePools.put(name, mapping);
         }
         Value hash = route.find("hash");
         PoolUse use = hash instanceof Scalar scalar
-                ? new PoolUse(scalar.place(), Word.of(scalar), List.of(route))
-                : hash == null ? new PoolUse(route.place(), null, List.of(route)) : use(route, hash.mapping("hash"));
+                ? new PoolUse(scalar.place(), ConfigToken.of(scalar), List.of(route))
+                : hash == null
+                        ? new PoolUse(route.place(), null, List.of(route))
+                        : resolveUse(route, hash.mapping("hash"));
         add(name.text(), use);
     }
 
-    private static Word nameOf(Mapping pool) {
+    private static ConfigToken nameOf(Mapping pool) {
         Value name = pool.find("name");
         if (name == null) {
             throw pool.place().error("a pool in a route must have a name (had none)");
         }
-        return Word.of(name, "name");
+        return ConfigToken.of(name, "name");
     }
 
-    private static PoolUse use(Mapping route, Mapping hash) {
+    private static PoolUse resolveUse(Mapping route, Mapping hash) {
         return new PoolUse(
                 route.place(),
-                ConfigFields.word(hash, "hash_func"),
-                ConfigFields.word(hash, "salt"),
+                ConfigFields.scalar(hash, "hash_func"),
+                ConfigFields.scalar(hash, "salt"),
                 hash.find("weights"),
                 hash.find("tags"),
                 route.equals(hash) ? List.of(route) : List.of(route, hash));

@@ -100,7 +100,7 @@ record MistakenInput(Pattern signature, String advice) {
             Matcher placeholder = PLACEHOLDER.matcher(source.lines().get(lineNumber - 1));
             if (placeholder.find()
                     && !source.lines().get(lineNumber - 1).stripLeading().startsWith("#")) {
-                return source.place(lineNumber, placeholder.start() + 1)
+                return source.location(lineNumber, placeholder.start() + 1)
                         .error(
                                 "this is a template (" + placeholder.group()
                                         + " starts a placeholder): import the rendered file, such as the output of"

@@ -54,17 +54,17 @@ final class NginxImporter {
             switch (next.terminator()) {
                 case END_OF_FILE -> {
                     if (!openBlocks.isEmpty()) {
-                        throw next.place()
+                        throw next.location()
                                 .error("the block of "
                                         + Formatting.quoted(openBlocks.peek().name()) + " in line "
-                                        + openBlocks.peek().place().line()
+                                        + openBlocks.peek().location().line()
                                         + " must end with } (was the end of the file)");
                     }
                     return pools;
                 }
                 case CLOSE_BRACE -> {
                     if (openBlocks.poll() == null) {
-                        throw next.place().error("a } must end a block (no block is open here)");
+                        throw next.location().error("a } must end a block (no block is open here)");
                     }
                 }
                 case OPEN_BRACE -> {
@@ -84,11 +84,12 @@ final class NginxImporter {
      * Detects an unterminated line before an upstream, which would otherwise hide it inside a block with another name.
      */
     private static void requireNoUpstream(Statement block) {
-        for (Word word : block.words()) {
-            if (word.is("upstream") && word.place().line() > block.place().line()) {
-                throw block.place()
+        for (ConfigToken token : block.tokens()) {
+            if (token.is("upstream")
+                    && token.location().line() > block.location().line()) {
+                throw block.location()
                         .error("a statement must end with ; or { (was upstream in line "
-                                + word.place().line() + ", after " + Formatting.quoted(block.name())
+                                + token.location().line() + ", after " + Formatting.quoted(block.name())
                                 + "): end it, or remove the line");
             }
         }
@@ -99,16 +100,16 @@ final class NginxImporter {
     }
 
     private static Pool importUpstream(NginxTokenizer statements, Statement header, Set<String> names, boolean stream) {
-        if (header.words().size() != 2) {
-            throw header.place()
-                    .error("upstream must have one name (had " + (header.words().size() - 1)
-                            + "): write it as in upstream backend { … }");
+        if (header.tokens().size() != 2) {
+            throw header.location()
+                    .error("upstream must have one name (had "
+                            + (header.tokens().size() - 1) + "): write it as in upstream backend { … }");
         }
-        Word name = header.words().get(1);
+        ConfigToken name = header.tokens().get(1);
         if (!names.add(name.text())) {
             throw name.error("upstream " + Formatting.quoted(name.text()) + " was given twice");
         }
-        Pool pool = new Pool(name.text(), header.place());
+        Pool pool = new Pool(name.text(), header.location());
         @Nullable Statement method = null;
         List<Statement> servers = new ArrayList<>();
         List<Statement> unsupported = new ArrayList<>();
@@ -116,7 +117,7 @@ final class NginxImporter {
                 next.terminator() != Terminator.CLOSE_BRACE;
                 next = statements.next()) {
             if (next.terminator() != Terminator.SEMICOLON) {
-                throw next.place()
+                throw next.location()
                         .error("upstream " + Formatting.quoted(name.text())
                                 + " must end with } and contain only simple statements (was "
                                 + (next.terminator() == Terminator.END_OF_FILE
@@ -126,7 +127,7 @@ final class NginxImporter {
             }
             if (next.name().equals("hash") || OTHER_METHODS.contains(next.name())) {
                 if (method != null) {
-                    pool.noteOverridden(next.words().get(0), method.words().get(0));
+                    pool.noteOverridden(next.tokens().get(0), method.tokens().get(0));
                 }
                 method = next;
             } else if (next.name().equals("server")) {
@@ -145,7 +146,7 @@ final class NginxImporter {
         servers.forEach(server -> addServer(pool, server, consistent));
         if (!pool.hasNodes()) {
             pool.markUnsupported(
-                    header.place(),
+                    header.location(),
                     servers.isEmpty() ? "it has no servers" : "it has only backup servers, which nginx rejects");
         }
         return pool;
@@ -166,65 +167,70 @@ final class NginxImporter {
                         + " is not imported: it may belong to a third-party module that chooses the servers; only"
                         + " nginx's own server and hash directives are imported";
         };
-        pool.markUnsupported(cause.place(), "it has no " + missing + " in this file, and " + reason);
+        pool.markUnsupported(cause.location(), "it has no " + missing + " in this file, and " + reason);
     }
 
     private static void reportUnused(Pool pool, Statement statement) {
         String name = statement.name();
         switch (name) {
-            case "include" -> pool.warn(statement.place(), "include was left out: the referenced file was not read");
-            case "state" -> pool.warn(statement.place(), "state was left out: the servers are in the referenced file");
+            case "include" -> pool.warn(statement.location(), "include was left out: the referenced file was not read");
+            case "state" ->
+                pool.warn(statement.location(), "state was left out: the servers are in the referenced file");
             case "sticky" ->
                 pool.warn(
-                        statement.place(),
+                        statement.location(),
                         "sticky was left out: a request that belongs to a session goes to that session's"
                                 + " server, regardless of the hash");
             default -> {
                 if (IGNORED_DIRECTIVES.contains(name)) {
-                    pool.ignore(statement.words().get(0));
+                    pool.ignore(statement.tokens().get(0));
                 } else {
-                    pool.warnUnknown(statement.words().get(0));
+                    pool.warnUnknown(statement.tokens().get(0));
                 }
             }
         }
     }
 
-    /** Sets the pool's dialect and returns whether it uses consistent hashing. */
+    /**
+     * Sets the pool's dialect (the placement rule that reproduces nginx's) and returns whether it uses consistent
+     * hashing.
+     */
     private static boolean chooseRule(Pool pool, Statement header, @Nullable Statement method, boolean stream) {
         if (method == null) {
-            pool.markUnsupported(header.place(), "without hash, nginx uses round robin, so keys have no fixed owner");
+            pool.markUnsupported(
+                    header.location(), "without hash, nginx uses round robin, so keys have no fixed owner");
             return false;
         }
         if (method.name().equals("consistent_hash")) {
             pool.markUnsupported(
-                    method.place(),
+                    method.location(),
                     "consistent_hash belongs to Tengine or a third-party module, which no dialect"
                             + " supports: only hash … and hash … consistent are imported");
             return false;
         }
         if (!method.name().equals("hash")) {
             pool.markUnsupported(
-                    method.place(),
+                    method.location(),
                     method.name() + " does not place keys by hashing a string: only hash … and hash … consistent do");
             return false;
         }
-        List<Word> words = method.words();
-        boolean consistent = words.size() == 3;
-        if (words.size() < 2 || words.size() > 3) {
-            throw method.place()
-                    .error("hash must have a key, optionally followed by consistent (had " + (words.size() - 1)
+        List<ConfigToken> tokens = method.tokens();
+        boolean consistent = tokens.size() == 3;
+        if (tokens.size() < 2 || tokens.size() > 3) {
+            throw method.location()
+                    .error("hash must have a key, optionally followed by consistent (had " + (tokens.size() - 1)
                             + " arguments)");
         }
-        if (consistent && !words.get(2).is("consistent")) {
-            throw words.get(2).mismatch("the second argument of hash", "consistent");
+        if (consistent && !tokens.get(2).is("consistent")) {
+            throw tokens.get(2).mismatch("the second argument of hash", "consistent");
         }
         pool.setDialect(consistent ? "nginx-consistent" : "nginx-hash");
         pool.note(
-                method.place(),
-                "the key is the value of " + Formatting.abbreviate(words.get(1).text()));
+                method.location(),
+                "the key is the value of " + Formatting.abbreviate(tokens.get(1).text()));
         if (stream) {
             pool.warn(
-                    method.place(),
+                    method.location(),
                     "this dialect has not been tested against nginx's stream module, although its source"
                             + " code matches the http module");
         }
@@ -232,43 +238,43 @@ final class NginxImporter {
     }
 
     private static void addServer(Pool pool, Statement statement, boolean consistent) {
-        List<Word> words = statement.words();
-        if (words.size() < 2) {
-            throw statement.place().error("server must have an address (had none)");
+        List<ConfigToken> tokens = statement.tokens();
+        if (tokens.size() < 2) {
+            throw statement.location().error("server must have an address (had none)");
         }
-        Word server = words.get(1);
+        ConfigToken server = tokens.get(1);
         long weight = 1;
         boolean down = false;
         boolean backup = false;
-        Map<String, Word> seenOptions = new HashMap<>();
-        for (Word word : words.subList(2, words.size())) {
-            String text = word.text();
+        Map<String, ConfigToken> seenOptions = new HashMap<>();
+        for (ConfigToken token : tokens.subList(2, tokens.size())) {
+            String text = token.text();
             int equals = text.indexOf('=');
             String key = equals < 0 ? text : text.substring(0, equals);
-            Word previous = seenOptions.put(key, word);
+            ConfigToken previous = seenOptions.put(key, token);
             if (previous != null) {
-                pool.noteOverridden(word, previous);
+                pool.noteOverridden(token, previous);
             }
             switch (key) {
-                case "weight" -> weight = word.substring(equals + 1).integer("weight", 1, 1_000_000);
+                case "weight" -> weight = token.substring(equals + 1).integer("weight", 1, 1_000_000);
                 case "down" -> down = true;
                 case "backup" -> backup = true;
                 case "drain" ->
                     pool.warn(
-                            word.place(),
+                            token.location(),
                             "drain was left out: nginx sends " + Formatting.quoted(server.text()) + " no more keys");
                 case "resolve", "service" -> {}
                 case "max_conns", "max_fails", "fail_timeout", "route", "slow_start", "sid" ->
-                    pool.ignore(word.place(), key);
+                    pool.ignore(token.location(), key);
                 default ->
                     pool.warnUnknown(
-                            word.place(),
+                            token.location(),
                             Formatting.abbreviate(key) + " of server " + Formatting.quoted(server.text()));
             }
         }
         if (backup) {
             pool.note(
-                    server.place(),
+                    server.location(),
                     "backup server " + Formatting.quoted(server.text())
                             + " was left out: nginx does not hash keys to it");
             return;
@@ -278,27 +284,27 @@ final class NginxImporter {
             return;
         }
         long finalWeight = weight;
-        Node node = server.place().check(() -> Node.of(server.text()).withWeight(finalWeight));
+        Node node = server.location().check(() -> Node.of(server.text()).withWeight(finalWeight));
         pool.addNode(
-                server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(finalWeight)) : node);
+                server.location(), down ? node.withWeight(0).withAttribute("down", Long.toString(finalWeight)) : node);
     }
 
     /** Reports servers whose placement depends on DNS rather than on the file. */
-    private static void reportDns(Pool pool, Word server, Set<String> options, boolean consistent) {
+    private static void reportDns(Pool pool, ConfigToken server, Set<String> options, boolean consistent) {
         String name = Formatting.quoted(server.text());
         if (options.contains("service")) {
             pool.markUnsupported(
-                    server.place(),
+                    server.location(),
                     "with service, its servers come from the SRV records of " + name
                             + " and are not in this file: write a server line for each record");
         } else if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
             pool.warn(
-                    server.place(),
+                    server.location(),
                     "if " + name + " has several addresses, nginx counts it once for each; assuming that it has one");
         } else if (options.contains("resolve")
                 && !NUMERIC.matcher(server.text()).matches()) {
             pool.warn(
-                    server.place(),
+                    server.location(),
                     "with resolve, nginx uses round robin across all DNS addresses of " + name
                             + ": it is imported as one node");
         }

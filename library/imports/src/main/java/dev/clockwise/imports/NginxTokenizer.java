@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits an nginx configuration into statements as nginx does. A statement is a sequence of optionally quoted words
+ * Splits an nginx configuration into statements as nginx does. A statement is a sequence of optionally quoted tokens
  * that ends with a semicolon or an opening brace. Single-use.
  */
 final class NginxTokenizer {
@@ -16,17 +16,17 @@ final class NginxTokenizer {
     enum Terminator {
         SEMICOLON,
         OPEN_BRACE,
-        /** A closing brace, which forms a statement with no words. */
+        /** A closing brace, which forms a statement with no tokens. */
         CLOSE_BRACE,
         END_OF_FILE
     }
 
-    /** A statement's words, terminator and start location. */
-    record Statement(List<Word> words, Terminator terminator, Place place) {
+    /** A statement's tokens, terminator and start location. */
+    record Statement(List<ConfigToken> tokens, Terminator terminator, Place location) {
 
-        /** Returns the first word, or an empty string if there is none. */
+        /** Returns the first token, or an empty string if there is none. */
         String name() {
-            return words.isEmpty() ? "" : words.get(0).text();
+            return tokens.isEmpty() ? "" : tokens.get(0).text();
         }
     }
 
@@ -43,37 +43,37 @@ final class NginxTokenizer {
 
     /** Returns the next statement. The last one has the terminator {@code END_OF_FILE}. */
     Statement next() {
-        List<Word> words = new ArrayList<>();
+        List<ConfigToken> tokens = new ArrayList<>();
         @Nullable Place start = null;
         while (true) {
             skipSpace();
-            Place location = source.place(line, column);
+            Place location = source.location(line, column);
             start = start == null ? location : start;
             if (index == text.length()) {
-                if (!words.isEmpty()) {
+                if (!tokens.isEmpty()) {
                     throw location.error("a statement must end with ; or { (was the end of the file, after "
-                            + Formatting.quoted(words.get(0).text()) + ")");
+                            + Formatting.quoted(tokens.get(0).text()) + ")");
                 }
-                return new Statement(words, Terminator.END_OF_FILE, location);
+                return new Statement(tokens, Terminator.END_OF_FILE, location);
             }
             char c = text.charAt(index);
             if (c == ';' || c == '{') {
-                if (words.isEmpty()) {
+                if (tokens.isEmpty()) {
                     throw location.error("a statement must begin with a word (was " + c + ")");
                 }
                 advance();
                 return skipIfLuaBlock(
-                        new Statement(words, c == ';' ? Terminator.SEMICOLON : Terminator.OPEN_BRACE, start));
+                        new Statement(tokens, c == ';' ? Terminator.SEMICOLON : Terminator.OPEN_BRACE, start));
             }
             if (c == '}') {
-                if (!words.isEmpty()) {
+                if (!tokens.isEmpty()) {
                     throw location.error("a statement must end with ; or { (was }, after "
-                            + Formatting.quoted(words.get(0).text()) + ")");
+                            + Formatting.quoted(tokens.get(0).text()) + ")");
                 }
                 advance();
-                return new Statement(words, Terminator.CLOSE_BRACE, location);
+                return new Statement(tokens, Terminator.CLOSE_BRACE, location);
             }
-            words.add(c == '"' || c == '\'' ? readQuoted(location, c) : readUnquoted(location));
+            tokens.add(c == '"' || c == '\'' ? readQuoted(location, c) : readUnquoted(location));
         }
     }
 
@@ -82,7 +82,7 @@ final class NginxTokenizer {
             return statement;
         }
         skipLua(statement);
-        return new Statement(statement.words, Terminator.SEMICOLON, statement.place);
+        return new Statement(statement.tokens, Terminator.SEMICOLON, statement.location);
     }
 
     private void skipSpace() {
@@ -104,14 +104,14 @@ final class NginxTokenizer {
         }
     }
 
-    private Word readQuoted(Place location, char quote) {
-        StringBuilder word = new StringBuilder();
+    private ConfigToken readQuoted(Place location, char quote) {
+        StringBuilder token = new StringBuilder();
         advance();
         while (index < text.length() && text.charAt(index) != quote) {
             if (text.charAt(index) == '\\' && index + 1 < text.length()) {
-                unescape(word);
+                unescape(token);
             } else {
-                word.append(advance());
+                token.append(advance());
             }
         }
         if (index == text.length()) {
@@ -121,39 +121,39 @@ final class NginxTokenizer {
         boolean isDelimited =
                 index == text.length() || isSpace(text.charAt(index)) || ";{)".indexOf(text.charAt(index)) >= 0;
         if (!isDelimited) {
-            throw source.place(line, column)
+            throw source.location(line, column)
                     .error("a space, ; or { must follow a quoted string (was " + text.charAt(index) + ")");
         }
-        return new Word(word.toString(), location);
+        return new ConfigToken(token.toString(), location);
     }
 
-    private Word readUnquoted(Place location) {
-        StringBuilder word = new StringBuilder();
+    private ConfigToken readUnquoted(Place location) {
+        StringBuilder token = new StringBuilder();
         while (index < text.length()) {
             char c = text.charAt(index);
-            boolean variable = c == '{' && word.length() > 0 && word.charAt(word.length() - 1) == '$';
+            boolean variable = c == '{' && token.length() > 0 && token.charAt(token.length() - 1) == '$';
             if (isSpace(c) || c == ';' || (c == '{' && !variable)) {
                 break;
             }
             if (c == '\\' && index + 1 < text.length()) {
-                unescape(word);
+                unescape(token);
             } else {
-                word.append(advance());
+                token.append(advance());
             }
         }
-        return new Word(word.toString(), location);
+        return new ConfigToken(token.toString(), location);
     }
 
     /** Decodes an escape sequence. As in nginx, an unknown sequence keeps its backslash. */
-    private void unescape(StringBuilder word) {
+    private void unescape(StringBuilder token) {
         advance();
         char c = advance();
         switch (c) {
-            case '"', '\'', '\\' -> word.append(c);
-            case 't' -> word.append('\t');
-            case 'r' -> word.append('\r');
-            case 'n' -> word.append('\n');
-            default -> word.append('\\').append(c);
+            case '"', '\'', '\\' -> token.append(c);
+            case 't' -> token.append('\t');
+            case 'r' -> token.append('\r');
+            case 'n' -> token.append('\n');
+            default -> token.append('\\').append(c);
         }
     }
 
@@ -162,7 +162,7 @@ final class NginxTokenizer {
         int depth = 1;
         while (depth > 0) {
             if (index == text.length()) {
-                throw statement.place.error("the block of " + Formatting.quoted(statement.name())
+                throw statement.location.error("the block of " + Formatting.quoted(statement.name())
                         + " must end with } (was the end of the file)");
             }
             char c = advance();

@@ -28,17 +28,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of servers in an imported configuration, together with the rule that distributes keys across them. Not
- * thread-safe.
+ * A group of servers in an imported configuration, together with its dialect: the rule that reproduces how the original
+ * system distributes keys across them. Not thread-safe.
  */
 public final class Pool {
 
     /** The maximum number of line numbers listed in a remark. */
     private static final int MAX_LISTED_LINES = 5;
 
-    private record Parameter(Place place, String value) {}
+    private record Parameter(Place location, String value) {}
 
-    private final Place place;
+    private final Place startLocation;
     private final List<Remark> remarks = new ArrayList<>();
     private final Map<String, SortedSet<Integer>> ignoredSettings = new TreeMap<>();
     private final Map<String, Parameter> parameters = new LinkedHashMap<>();
@@ -47,14 +47,14 @@ public final class Pool {
     private final SortedSet<Integer> skippedLines = new TreeSet<>();
     private String name;
     private String dialect = "";
-    private @Nullable DocumentException refusal;
+    private @Nullable DocumentException unsupportedError;
     private @Nullable Topology cachedTopology;
     private @Nullable UnaryOperator<String> addressMapper;
-    private String reason = "";
+    private String unsupportedReason = "";
 
-    Pool(String name, Place place) {
+    Pool(String name, Place startLocation) {
         this.name = name;
-        this.place = place;
+        this.startLocation = startLocation;
     }
 
     // Mutators used by importers.
@@ -69,8 +69,8 @@ public final class Pool {
     }
 
     /** Returns the location at which the pool's definition starts. */
-    Place place() {
-        return place;
+    Place location() {
+        return startLocation;
     }
 
     boolean hasDialect(String name) {
@@ -78,8 +78,8 @@ public final class Pool {
     }
 
     /** Sets a dialect parameter. */
-    void setParameter(String parameter, Word value) {
-        setParameter(parameter, value.place(), value.text());
+    void setParameter(String parameter, ConfigToken value) {
+        setParameter(parameter, value.location(), value.text());
     }
 
     /** Sets a dialect parameter. */
@@ -98,7 +98,7 @@ public final class Pool {
 
     /** Visits each server with its source location. */
     void forEachNode(BiConsumer<Node, Place> visitor) {
-        nodes.values().forEach(node -> visitor.accept(node, nodeLocations.getOrDefault(node.id(), place)));
+        nodes.values().forEach(node -> visitor.accept(node, nodeLocations.getOrDefault(node.id(), startLocation)));
     }
 
     /**
@@ -111,12 +111,12 @@ public final class Pool {
     /** Gives the nodes {@code memcached://} addresses, so that the router rejects them. */
     void markAsMemcached() {
         mapAddresses(server -> "memcached://" + server);
-        note(place, "this is a memcached pool: you can plan and check it, but clockwise up serves only Redis");
+        note(startLocation, "this is a memcached pool: you can plan and check it, but clockwise up serves only Redis");
     }
 
     /** Returns whether the pool cannot be converted to a topology, so its remaining servers need not be read. */
     boolean isUnsupported() {
-        return refusal != null;
+        return unsupportedError != null;
     }
 
     boolean hasNodes() {
@@ -139,8 +139,8 @@ public final class Pool {
     }
 
     /** Records a setting that is ignored because it does not affect placement. */
-    void ignore(Word setting) {
-        ignore(setting.place(), setting.text());
+    void ignore(ConfigToken setting) {
+        ignore(setting.location(), setting.text());
     }
 
     /**
@@ -148,7 +148,7 @@ public final class Pool {
      * affects placement.
      */
     void ignore(Place location, String setting) {
-        if (!Word.isAscii(setting)) {
+        if (!ConfigToken.isAscii(setting)) {
             warn(
                     location,
                     Formatting.quoted(setting) + " was left out: it contains a non-ASCII character, so retype it");
@@ -160,8 +160,8 @@ public final class Pool {
     }
 
     /** Warns about an unknown setting, since it may affect placement. */
-    void warnUnknown(Word setting) {
-        warnUnknown(setting.place(), Formatting.abbreviate(setting.text()));
+    void warnUnknown(ConfigToken setting) {
+        warnUnknown(setting.location(), Formatting.abbreviate(setting.text()));
     }
 
     /** Warns about an unknown setting, given a description of it. */
@@ -170,18 +170,18 @@ public final class Pool {
     }
 
     /** Notes that a later setting replaces an earlier one. */
-    void noteOverridden(Word replacement, Word setting) {
+    void noteOverridden(ConfigToken replacement, ConfigToken setting) {
         note(
-                setting.place(),
+                setting.location(),
                 Formatting.abbreviate(setting.text()) + " was left out: line "
-                        + replacement.place().line() + " overrides it");
+                        + replacement.location().line() + " overrides it");
     }
 
     /** Records that the pool cannot be converted to a topology. Only the first reason is kept. */
     void markUnsupported(Place location, String reason) {
-        if (refusal == null) {
-            refusal = location.error("pool " + Formatting.quoted(name) + " has no topology: " + reason);
-            this.reason = reason;
+        if (unsupportedError == null) {
+            unsupportedError = location.error("pool " + Formatting.quoted(name) + " has no topology: " + reason);
+            this.unsupportedReason = reason;
         }
     }
 
@@ -194,14 +194,14 @@ public final class Pool {
 
     /** Returns the line on which the pool's definition starts. */
     public int line() {
-        return place.line();
+        return startLocation.line();
     }
 
     /**
      * Returns the reason that the pool cannot be converted to a topology, such as not hashing keys, or empty if it can.
      */
     public Optional<String> refusal() {
-        return refusal == null ? Optional.empty() : Optional.of(reason);
+        return unsupportedError == null ? Optional.empty() : Optional.of(unsupportedReason);
     }
 
     /**
@@ -210,7 +210,7 @@ public final class Pool {
      * @throws DocumentException if the dialect cannot place the servers
      */
     public List<Remark> remarks() {
-        if (refusal == null) {
+        if (unsupportedError == null) {
             Topology unused = topology(); // Building the topology can add warnings.
         }
         List<Remark> sorted = new ArrayList<>(new LinkedHashSet<>(remarks));
@@ -242,8 +242,8 @@ public final class Pool {
      *     servers
      */
     public Topology topology() {
-        if (refusal != null) {
-            throw refusal;
+        if (unsupportedError != null) {
+            throw unsupportedError;
         }
         if (cachedTopology == null) {
             cachedTopology = build();
@@ -254,12 +254,12 @@ public final class Pool {
     private Topology build() {
         Dialect resolved = Dialects.named(dialect).orElseThrow();
         PlacementRule rule = buildRule(resolved);
-        Topology topology = place.check(() -> Topology.of(rule, orderedNodes(resolved)));
+        Topology topology = startLocation.check(() -> Topology.of(rule, orderedNodes(resolved)));
         Placement placement = buildPlacement(topology);
         if (nodes.values().stream().noneMatch(Node::isActive)) {
-            warn(place, "all servers of the pool are imported with weight 0, so no key has an owner");
+            warn(startLocation, "all servers of the pool are imported with weight 0, so no key has an owner");
         } else {
-            warnOfNarrowHash(placement);
+            warnIfHashIsNarrow(placement);
         }
         return topology;
     }
@@ -270,9 +270,9 @@ public final class Pool {
             topology.rule().check(topology);
             return Placement.of(topology);
         } catch (RefusedNodeException e) {
-            throw nodeLocations.getOrDefault(e.id(), place).error(String.valueOf(e.getMessage()), e);
+            throw nodeLocations.getOrDefault(e.id(), startLocation).error(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
-            throw place.error(String.valueOf(e.getMessage()), e);
+            throw startLocation.error(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -283,7 +283,7 @@ public final class Pool {
             return resolved.rule(values);
         } catch (IllegalArgumentException e) {
             Parameter offending = parameters.get(resolved.blamed(values).orElse(""));
-            throw (offending == null ? place : offending.place()).error(String.valueOf(e.getMessage()), e);
+            throw (offending == null ? startLocation : offending.location()).error(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -303,10 +303,10 @@ public final class Pool {
         return listed;
     }
 
-    private void warnOfNarrowHash(Placement placement) {
+    private void warnIfHashIsNarrow(Placement placement) {
         NarrowHashCheck.warning(placement).ifPresent(text -> {
             Parameter hash = parameters.get("hash");
-            warn(hash == null ? place : hash.place(), text);
+            warn(hash == null ? startLocation : hash.location(), text);
         });
     }
 
@@ -314,8 +314,10 @@ public final class Pool {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        if (refusal != null) {
-            return text.append("refused: ").append(refusal.getMessage()).toString();
+        if (unsupportedError != null) {
+            return text.append("refused: ")
+                    .append(unsupportedError.getMessage())
+                    .toString();
         }
         text.append(dialect);
         parameters.forEach((parameter, chosen) ->

@@ -27,77 +27,77 @@ final class RedisNodesImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        ClusterPoolBuilder builder = new ClusterPoolBuilder(source.place(1, 1));
+        ClusterPoolBuilder builder = new ClusterPoolBuilder(source.location(1, 1));
         List<Boolean> isNodeLine = source.lines().stream()
                 .map(line -> NODE_LINE.matcher(line).matches())
                 .toList();
         int first = isNodeLine.indexOf(true) + 1;
         int last = isNodeLine.lastIndexOf(true) + 1;
         for (int line = 1; line <= source.lines().size(); line++) {
-            List<Word> words = source.words(line);
-            if (words.isEmpty() || words.get(0).is("vars")) {
+            List<ConfigToken> fields = source.tokenizeLine(line);
+            if (fields.isEmpty() || fields.get(0).is("vars")) {
                 continue;
             }
             boolean outside = first > 0 && (line < first || line > last);
             if (outside && !FRAGMENT.matcher(source.lines().get(line - 1)).find()) {
                 builder.pool().skipLine(line);
             } else {
-                parseNode(builder, words);
+                parseNode(builder, fields);
             }
         }
-        return List.of(builder.build(source.place(1, 1)));
+        return List.of(builder.build(source.location(1, 1)));
     }
 
-    private static void parseNode(ClusterPoolBuilder builder, List<Word> words) {
-        Word id = words.get(0);
+    private static void parseNode(ClusterPoolBuilder builder, List<ConfigToken> fields) {
+        ConfigToken id = fields.get(0);
         if (!ID.matcher(id.text()).matches()) {
             throw id.mismatch("the id of a node", "40 hexadecimal digits");
         }
-        if (words.size() < FIXED_FIELD_COUNT) {
+        if (fields.size() < FIXED_FIELD_COUNT) {
             throw id.error("a node must have " + FIXED_FIELD_COUNT + " fields, ending with its link state (had "
-                    + words.size() + ")");
+                    + fields.size() + ")");
         }
-        List<String> flags = List.of(words.get(2).text().split(",", -1));
+        List<String> flags = List.of(fields.get(2).text().split(",", -1));
         if (flags.contains("slave") || flags.contains("replica")) {
             builder.addReplica();
             return;
         }
-        String address = words.get(1).text().replaceFirst("@.*|,.*", "");
+        String address = fields.get(1).text().replaceFirst("@.*|,.*", "");
         if (flags.contains("handshake") || !flags.contains("master")) {
             builder.pool()
                     .note(
-                            id.place(),
+                            id.location(),
                             "node " + Formatting.quoted(address) + " was left out: it is not a cluster member yet ("
-                                    + words.get(2).text() + ")");
+                                    + fields.get(2).text() + ")");
             return;
         }
         if (flags.contains("fail") || flags.contains("fail?")) {
             builder.pool()
                     .note(
-                            id.place(),
+                            id.location(),
                             "node " + Formatting.quoted(address)
                                     + " is flagged as failing; it keeps its slots until a replica takes over");
         }
         BitSet slots = new BitSet();
-        for (Word word : words.subList(FIXED_FIELD_COUNT, words.size())) {
-            if (word.text().startsWith("[")) {
+        for (ConfigToken token : fields.subList(FIXED_FIELD_COUNT, fields.size())) {
+            if (token.text().startsWith("[")) {
                 builder.pool()
                         .warn(
-                                word.place(),
-                                "slot " + Formatting.quoted(word.text())
+                                token.location(),
+                                "slot " + Formatting.quoted(token.text())
                                         + " is being migrated: some of its keys are on the other node");
             } else {
-                addSlots(slots, word);
+                addSlots(slots, token);
             }
         }
-        builder.addPrimary(id, routerAddress(builder.pool(), words.get(1), address), slots);
+        builder.addPrimary(id, routerAddress(builder.pool(), fields.get(1), address), slots);
     }
 
     /**
      * Returns the address that a router should use, or an empty string if there is none. Port 0 means disabled. If
      * nodes.conf has a {@code tcp-port}, the port after the host is the TLS port.
      */
-    private static String routerAddress(Pool pool, Word field, String address) {
+    private static String routerAddress(Pool pool, ConfigToken field, String address) {
         int colon = address.lastIndexOf(':');
         Map<String, String> ports = new HashMap<>();
         OTHER_PORT.matcher(field.text()).results().forEach(port -> ports.put(port.group(1), port.group(2)));
@@ -106,9 +106,9 @@ final class RedisNodesImporter {
         String tlsPort = ports.getOrDefault("tls", ports.containsKey("tcp") ? listedPort : "0");
         if (colon < 1 || (tcpPort.equals("0") && tlsPort.equals("0"))) {
             pool.warn(
-                    field.place(),
+                    field.location(),
                     "a master has no " + (colon < 1 ? "host" : "port") + " (was " + Formatting.quoted(address)
-                            + "): give its node an address before clockwise up");
+                            + "): set its address in the topology before running clockwise up");
             return "";
         }
         String host = address.substring(0, colon + 1);
@@ -117,12 +117,12 @@ final class RedisNodesImporter {
                 : HostAndPort.bracketed(host + tcpPort);
     }
 
-    private static void addSlots(BitSet slots, Word word) {
-        int dash = word.text().indexOf('-');
+    private static void addSlots(BitSet slots, ConfigToken token) {
+        int dash = token.text().indexOf('-');
         if (dash < 0) {
-            ClusterPoolBuilder.setRange(slots, word, word);
+            ClusterPoolBuilder.setRange(slots, token, token);
         } else {
-            ClusterPoolBuilder.setRange(slots, word.substring(0, dash), word.substring(dash + 1));
+            ClusterPoolBuilder.setRange(slots, token.substring(0, dash), token.substring(dash + 1));
         }
     }
 }

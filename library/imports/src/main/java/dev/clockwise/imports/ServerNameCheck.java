@@ -22,27 +22,27 @@ final class ServerNameCheck {
     private ServerNameCheck() {}
 
     static void check(Pool pool, ConfigText source) {
-        pool.forEachNode(
-                (node, place) -> Stream.concat(Stream.of(node.id(), node.zone()), node.attributes().values().stream())
-                        .filter(Objects::nonNull)
-                        .forEach(name -> check(pool, source, name, place)));
+        pool.forEachNode((node, location) -> Stream.concat(
+                        Stream.of(node.id(), node.zone()), node.attributes().values().stream())
+                .filter(Objects::nonNull)
+                .forEach(name -> check(pool, source, name, location)));
     }
 
-    private static void check(Pool pool, ConfigText source, String name, Place place) {
+    private static void check(Pool pool, ConfigText source, String name, Place location) {
         if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             pool.markUnsupported(
-                    place, Formatting.quoted(name) + " has a byte that is not UTF-8: save the file in UTF-8");
+                    location, Formatting.quoted(name) + " has a byte that is not UTF-8: save the file in UTF-8");
         } else if (PLACEHOLDER.matcher(name).find()) {
             pool.warn(
-                    place,
+                    location,
                     Formatting.quoted(name) + " was imported literally: if it is a placeholder, substitute its value");
         } else if (PASTE_ARTIFACT.matcher(name).find()) {
             pool.warn(
-                    place,
+                    location,
                     Formatting.quoted(name)
                             + " has an invisible character or a typographic quote: remove it, unless the running system has it too");
         } else if (source.hadNoBreakSpaces() && name.contains(" ")) {
-            pool.warn(place, "no-break spaces were read as spaces: check those in " + Formatting.quoted(name));
+            pool.warn(location, "no-break spaces were read as spaces: check those in " + Formatting.quoted(name));
         }
     }
 }

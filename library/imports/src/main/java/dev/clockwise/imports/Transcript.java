@@ -48,6 +48,6 @@ record Transcript(ConfigText source, List<Integer> skipped) {
                 skipped.add(i + 1);
             }
         }
-        return new Transcript(skipped.isEmpty() ? source : source.partFrom(1, lines), skipped);
+        return new Transcript(skipped.isEmpty() ? source : source.extractAtLine(1, lines), skipped);
     }
 }

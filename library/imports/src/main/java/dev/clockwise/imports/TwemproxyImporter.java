@@ -43,11 +43,11 @@ final class TwemproxyImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Mapping root = source.yaml().mapping("a configuration");
+        Mapping root = source.parseYaml().mapping("a configuration");
         if (root.find("pools") instanceof Mapping forked && containsPools(forked)) {
             List<Pool> pools = importPools(forked);
             pools.forEach(pool -> pool.warn(
-                    pool.place(),
+                    pool.location(),
                     "a top-level pools field indicates a fork, such as bitleak/twemproxy: assuming that"
                             + " it places keys as twemproxy does"));
             return pools;
@@ -81,16 +81,16 @@ final class TwemproxyImporter {
         List<Pool> pools = new ArrayList<>();
         byName.fields().forEach((name, field) -> {
             Mapping settings = field.value().mapping("pool " + Formatting.quoted(name));
-            pools.add(importPool(new Word(name, field.name()), settings));
+            pools.add(importPool(new ConfigToken(name, field.name()), settings));
         });
         return pools;
     }
 
-    private static Pool importPool(Word name, Mapping settings) {
-        Pool pool = new Pool(name.text(), name.place());
+    private static Pool importPool(ConfigToken name, Mapping settings) {
+        Pool pool = new Pool(name.text(), name.location());
         if (settings.find("dyn_listen") != null) {
             pool.markUnsupported(
-                    name.place(),
+                    name.location(),
                     "this is Dynomite, a fork of twemproxy that places keys by tokens: no dialect supports it");
             return pool;
         }
@@ -99,24 +99,26 @@ final class TwemproxyImporter {
         settings.fields().forEach((key, setting) -> {
             switch (key) {
                 case "servers" -> addServers(pool, setting.value().sequence(key).items());
-                case "distribution" -> readDistribution(pool, Word.of(setting.value(), key));
-                case "hash" -> pool.setParameter("hash", Word.of(setting.value(), key));
-                case "hash_tag" -> pool.setParameter("hashTag", validateTag(Word.of(setting.value(), key)));
-                case "auto_eject_hosts" -> readAutoEject(pool, Word.of(setting.value(), key));
-                case "redis_db" -> readDatabase(pool, Word.of(setting.value(), key));
+                case "distribution" -> readDistribution(pool, ConfigToken.of(setting.value(), key));
+                case "hash" -> pool.setParameter("hash", ConfigToken.of(setting.value(), key));
+                case "hash_tag" -> pool.setParameter("hashTag", validateTag(ConfigToken.of(setting.value(), key)));
+                case "auto_eject_hosts" -> readAutoEject(pool, ConfigToken.of(setting.value(), key));
+                case "redis_db" -> readDatabase(pool, ConfigToken.of(setting.value(), key));
                 case "redis_auth" -> pool.warn(setting.name(), PASSWORD_WARNING);
-                default -> reportUnused(pool, new Word(key, setting.name()));
+                default -> reportUnused(pool, new ConfigToken(key, setting.name()));
             }
         });
         if (!pool.hasNodes()) {
-            pool.markUnsupported(name.place(), "it has no servers");
+            pool.markUnsupported(name.location(), "it has no servers");
         }
         return pool;
     }
 
-    /** twemproxy uses the memcached protocol unless the pool has {@code redis: true}. */
+    /**
+     * Marks the pool as memcached unless it has {@code redis: true}, because memcached is twemproxy's default protocol.
+     */
     private static void readProtocol(Pool pool, Mapping settings) {
-        Word redis = ConfigFields.word(settings, "redis");
+        ConfigToken redis = ConfigFields.scalar(settings, "redis");
         if (redis == null || redis.oneOf("redis", List.of("true", "false")).equals("false")) {
             pool.markAsMemcached();
         }
@@ -126,18 +128,18 @@ final class TwemproxyImporter {
      * Puts a nonzero database into the addresses, so that the router rejects them instead of serving an empty database
      * 0.
      */
-    private static void readDatabase(Pool pool, Word value) {
+    private static void readDatabase(Pool pool, ConfigToken value) {
         long database = value.integer("redis_db", 0, Integer.MAX_VALUE);
         if (database != 0) {
             pool.mapAddresses(server -> "redis://" + server + "/" + database);
             pool.warn(
-                    value.place(),
+                    value.location(),
                     "redis_db: " + database + " is kept in the addresses, but clockwise up serves only database 0:"
                             + " move the keys there, then remove /" + database + " from each address");
         }
     }
 
-    private static void reportUnused(Pool pool, Word setting) {
+    private static void reportUnused(Pool pool, ConfigToken setting) {
         if (IGNORED_SETTINGS.contains(setting.text())) {
             pool.ignore(setting);
         } else {
@@ -145,38 +147,38 @@ final class TwemproxyImporter {
         }
     }
 
-    private static void readDistribution(Pool pool, Word distribution) {
+    private static void readDistribution(Pool pool, ConfigToken distribution) {
         switch (distribution.oneOf("distribution", DISTRIBUTIONS)) {
             case "ketama" -> pool.setDialect("twemproxy-ketama");
             case "modula" -> pool.setDialect("twemproxy-modula");
             default ->
                 pool.markUnsupported(
-                        distribution.place(),
+                        distribution.location(),
                         "distribution: random picks a random server for each request, so keys have no fixed owner");
         }
     }
 
-    private static Word validateTag(Word tag) {
-        HashTag unused = tag.place().check(() -> HashTag.parse(tag.text()));
+    private static ConfigToken validateTag(ConfigToken tag) {
+        HashTag unused = tag.location().check(() -> HashTag.parse(tag.text()));
         return tag;
     }
 
-    private static void readAutoEject(Pool pool, Word value) {
+    private static void readAutoEject(Pool pool, ConfigToken value) {
         if (value.oneOf("auto_eject_hosts", List.of("true", "false")).equals("true")) {
             pool.warn(
-                    value.place(),
+                    value.location(),
                     "auto_eject_hosts: true was left out: while a server is ejected, twemproxy"
                             + " redistributes its keys to the others; for a cache, see policy: reroute in"
                             + " docs/reference/configuration.md");
         } else {
-            pool.ignore(value.place(), "auto_eject_hosts");
+            pool.ignore(value.location(), "auto_eject_hosts");
         }
     }
 
     /** Adds the servers, stopping as soon as the pool becomes unsupported. */
     private static void addServers(Pool pool, List<Value> servers) {
         for (Value server : servers) {
-            addServer(pool, Word.of(server, "a server"));
+            addServer(pool, ConfigToken.of(server, "a server"));
             if (pool.isUnsupported()) {
                 return;
             }
@@ -184,10 +186,10 @@ final class TwemproxyImporter {
     }
 
     /** Parses {@code host:port:weight [name]} or {@code /path:weight [name]} from right to left, as twemproxy does. */
-    private static void addServer(Pool pool, Word server) {
+    private static void addServer(Pool pool, ConfigToken server) {
         String text = server.text();
         int space = text.lastIndexOf(' ');
-        @Nullable Word name = space < 0 ? null : server.substring(space + 1);
+        @Nullable ConfigToken name = space < 0 ? null : server.substring(space + 1);
         String target = space < 0 ? text : text.substring(0, space);
         int weightColon = target.lastIndexOf(':');
         boolean isPath = target.startsWith("/");
@@ -201,11 +203,11 @@ final class TwemproxyImporter {
         }
         String address = target.substring(0, weightColon);
         pool.addNode(
-                server.place(),
-                server.place().check(() -> node(name, address, isPath).withWeight(weight)));
+                server.location(),
+                server.location().check(() -> node(name, address, isPath).withWeight(weight)));
     }
 
-    private static Node node(@Nullable Word name, String address, boolean isPath) {
+    private static Node node(@Nullable ConfigToken name, String address, boolean isPath) {
         if (name != null) {
             return Node.of(name.text())
                     .withAddress(HostAndPort.bracketed(address))

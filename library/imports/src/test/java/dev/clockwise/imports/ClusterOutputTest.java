@@ -126,7 +126,10 @@ class ClusterOutputTest {
                     .containsExactlyInAnyOrderElementsOf(
                             byRacks(simple.owners("row" + i, 5).stream().toList(), copies));
         }
-        assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("the racks left, right became zones");
+        assertThat(Samples.warnings(pool))
+                .singleElement()
+                .asString()
+                .startsWith("the racks left, right were imported as zones");
         assertThat(Samples.warnings(oneRack)).isEmpty();
     }
 

@@ -54,7 +54,7 @@ class SavedFormsTest {
     @MethodSource("all")
     void encodingsAndLineEndsChangeNothing(String name) {
         for (SavedForm form : SavedForm.values()) {
-            assertThat(result(Samples.read(form.of(Samples.text(name)))))
+            assertThat(result(Samples.read(form.encode(Samples.text(name)))))
                     .as("%s", form)
                     .isEqualTo(clean(name));
         }

@@ -31,10 +31,13 @@ final class TopologyConnection extends MemcachedConnection {
     private final Map<SocketAddress, MemcachedNode> servers = new HashMap<>();
 
     /** Removed servers, with the time of their removal. */
-    private final Map<MemcachedNode, Long> draining = new HashMap<>();
+    private final Map<MemcachedNode, Long> drainingSinceNanos = new HashMap<>();
 
-    /** New servers whose first connection attempt delays the switch, with the time that it started. */
-    private final Map<MemcachedNode, Long> connecting = new HashMap<>();
+    /**
+     * New servers whose first connection attempt is still running, with its start time. The new topology is applied
+     * once this map is empty.
+     */
+    private final Map<MemcachedNode, Long> connectingSinceNanos = new HashMap<>();
 
     private volatile ResolvedTopology target;
 
@@ -56,7 +59,7 @@ final class TopologyConnection extends MemcachedConnection {
         super.start();
     }
 
-    /** Does nothing. The superclass calls it too early, before the fields here are set. */
+    /** Does nothing, because the superclass constructor calls this method before this class's fields are set. */
     @Override
     public synchronized void start() {}
 
@@ -83,13 +86,13 @@ final class TopologyConnection extends MemcachedConnection {
     public void handleIO() throws IOException {
         super.handleIO();
         ResolvedTopology next = target;
-        if (!shutDown && (!connecting.isEmpty() || !next.equals(topologyLocator.topology()))) {
+        if (!shutDown && (!connectingSinceNanos.isEmpty() || !next.equals(topologyLocator.topology()))) {
             connect(next);
             // A new server's reconnect count is 1 until its first connection attempt succeeds or fails.
-            connecting
+            connectingSinceNanos
                     .entrySet()
                     .removeIf(entry -> entry.getKey().getReconnectCount() != 1 || hasTimedOut(entry.getValue()));
-            if (connecting.isEmpty()) {
+            if (connectingSinceNanos.isEmpty()) {
                 switchTo(next);
             }
         }
@@ -101,7 +104,7 @@ final class TopologyConnection extends MemcachedConnection {
             if (!servers.containsKey(address)) {
                 MemcachedNode server = createConnections(List.of(address)).get(0);
                 servers.put(address, server);
-                connecting.put(server, System.nanoTime());
+                connectingSinceNanos.put(server, System.nanoTime());
             }
         }
         // The superclass finishes a connect only if the locator lists the server.
@@ -117,7 +120,7 @@ final class TopologyConnection extends MemcachedConnection {
 
     private void drainIfRemoved(MemcachedNode server) {
         if (!server.equals(servers.get(server.getSocketAddress()))) {
-            draining.putIfAbsent(server, System.nanoTime());
+            drainingSinceNanos.putIfAbsent(server, System.nanoTime());
         }
     }
 
@@ -128,13 +131,14 @@ final class TopologyConnection extends MemcachedConnection {
                 drainIfRemoved((MemcachedNode) key.attachment());
             }
         }
-        for (Map.Entry<MemcachedNode, Long> entry : Map.copyOf(draining).entrySet()) {
+        for (Map.Entry<MemcachedNode, Long> entry :
+                Map.copyOf(drainingSinceNanos).entrySet()) {
             boolean timedOut = hasTimedOut(entry.getValue());
             if (timedOut || !entry.getKey().isActive()) {
                 cancelAndClose(entry.getKey());
             }
             if (timedOut) {
-                draining.remove(entry.getKey());
+                drainingSinceNanos.remove(entry.getKey());
             }
         }
     }
@@ -162,8 +166,8 @@ final class TopologyConnection extends MemcachedConnection {
     public void run() {
         try {
             super.run();
-            servers.values().forEach(server -> draining.put(server, 0L));
-            for (MemcachedNode server : draining.keySet()) {
+            servers.values().forEach(server -> drainingSinceNanos.put(server, 0L));
+            for (MemcachedNode server : drainingSinceNanos.keySet()) {
                 cancelAndClose(server);
             }
         } catch (IOException e) {

@@ -16,8 +16,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes revisions, verifies that they round-trip, and caches the last two. This allows the hold and cutover
- * documents of a move to be parsed in advance, rather than while client requests are paused. Not thread-safe.
+ * Serializes revisions, verifies that they round-trip, and caches the last two. A move ends with a hold (a short pause
+ * of client requests) followed by the cutover. The cache allows the documents for both steps to be parsed in advance,
+ * rather than during the pause. Not thread-safe.
  */
 final class DocumentCache {
 
@@ -32,7 +33,7 @@ final class DocumentCache {
     /** The expected text of the next hold document, split around its deadline. */
     private record HoldTemplate(Revision copying, String prefix, String suffix) {
         @Nullable
-        Revision read(String text) {
+        Revision match(String text) {
             String rest = text.startsWith(prefix) ? text.substring(prefix.length()) : "";
             try {
                 return rest.endsWith(suffix)
@@ -57,7 +58,7 @@ final class DocumentCache {
     }
 
     /** Serializes a revision in the format of the previous document. */
-    byte[] write(Revision revision, Store.@Nullable Content previous) {
+    byte[] serialize(Revision revision, Store.@Nullable Content previous) {
         DocumentFormat format = previous == null ? DocumentFormat.YAML : formatOf(previous.bytes());
         for (Entry entry : entries) {
             if (entry.format() == format && entry.revision().equals(revision)) {
@@ -81,10 +82,10 @@ final class DocumentCache {
     void precomputeCutover(Revision copying, Store.Content content) {
         try {
             Revision holding = copying.thenHolding(Instant.parse(PLACEHOLDER_DEADLINE));
-            String[] parts =
-                    new String(write(holding, content), StandardCharsets.ISO_8859_1).split(PLACEHOLDER_DEADLINE, -1);
+            String[] parts = new String(serialize(holding, content), StandardCharsets.ISO_8859_1)
+                    .split(PLACEHOLDER_DEADLINE, -1);
             holdTemplate = parts.length == 2 ? new HoldTemplate(copying, parts[0], parts[1]) : null;
-            write(holding.thenSwitched(), content);
+            serialize(holding.thenSwitched(), content);
         } catch (RuntimeException ignored) {
             // For example, the version would overflow. The error is reported when the cutover is actually proposed.
         }
@@ -92,12 +93,12 @@ final class DocumentCache {
 
     /** Returns the cached revision for exactly these bytes, or null if they must be parsed. */
     @Nullable
-    Revision read(byte[] bytes) {
+    Revision lookUp(byte[] bytes) {
         for (Entry entry : entries) {
             if (Arrays.equals(entry.bytes(), bytes)) {
                 return entry.revision();
             }
         }
-        return holdTemplate == null ? null : holdTemplate.read(new String(bytes, StandardCharsets.ISO_8859_1));
+        return holdTemplate == null ? null : holdTemplate.match(new String(bytes, StandardCharsets.ISO_8859_1));
     }
 }

@@ -39,7 +39,7 @@ final class History {
     static final int MAX_ENTRIES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
-    /** Entries retained regardless of their size. One move adds three or four entries. */
+    /** The minimum number of entries to retain, regardless of their size. One move adds three or four entries. */
     private static final int MIN_ENTRIES = 16;
 
     private static final int MAX_TOTAL_BYTES = 16 << 20;
@@ -53,7 +53,7 @@ final class History {
     /** The revision this instance published last. Callers never publish concurrently. */
     private @Nullable Revision lastPublished;
 
-    /** Cached because resolving the host name may query DNS. */
+    /** The author of new entries, as {@code user@host}. Cached because resolving the host name may query DNS. */
     private @Nullable String author;
 
     History(Store store) {
@@ -61,9 +61,9 @@ final class History {
     }
 
     /** Returns all readable entries. */
-    List<HistoryEntry> all() {
+    List<HistoryEntry> readAll() {
         return store.versions().stream()
-                .flatMap(version -> entry(version).stream())
+                .flatMap(version -> readEntry(version).stream())
                 .toList();
     }
 
@@ -71,15 +71,15 @@ final class History {
      * Returns the entries in an inclusive version range. Entries newer than {@code current}, the revision in the store,
      * were never published and are skipped.
      */
-    List<HistoryEntry> between(long first, long last, Revision current) {
+    List<HistoryEntry> readRange(long first, long last, Revision current) {
         List<HistoryEntry> entries = new ArrayList<>();
         for (long version : store.versions()) {
             if (first <= version && version <= last && version < current.version()) {
-                entry(version).ifPresent(entries::add);
+                readEntry(version).ifPresent(entries::add);
             }
         }
         if (first <= current.version() && current.version() <= last) {
-            entries.add(entryOf(current).orElseGet(() -> manualEditEntry(current)));
+            entries.add(readMatchingEntry(current).orElseGet(() -> manualEditEntry(current)));
         }
         return List.copyOf(entries);
     }
@@ -110,7 +110,7 @@ final class History {
         if (expected != null
                 && previous != null
                 && !previous.equals(lastPublished)
-                && entryOf(previous).isEmpty()) {
+                && readMatchingEntry(previous).isEmpty()) {
             added.put(previous.version(), pack(manualEditEntry(previous), expected.bytes()));
         }
         Set<Long> dropped =
@@ -125,24 +125,24 @@ final class History {
      * then the oldest.
      */
     private Set<Long> versionsToPrune(Set<Long> added, long newest, int entryBytes) {
-        List<Long> others = new ArrayList<>(store.versions());
-        others.removeAll(added);
-        Collections.rotate(others, (int)
-                others.stream().filter(version -> version > newest).count());
+        List<Long> candidates = new ArrayList<>(store.versions());
+        candidates.removeAll(added);
+        Collections.rotate(candidates, (int)
+                candidates.stream().filter(version -> version > newest).count());
         int retainedCount = Math.max(MIN_ENTRIES, Math.min(MAX_ENTRIES, MAX_TOTAL_BYTES / entryBytes));
-        return Set.copyOf(others.subList(
-                0, Math.max(0, Math.min(MAX_DELETES_PER_PUBLISH, others.size() + added.size() - retainedCount))));
+        return Set.copyOf(candidates.subList(
+                0, Math.max(0, Math.min(MAX_DELETES_PER_PUBLISH, candidates.size() + added.size() - retainedCount))));
     }
 
     private static HistoryEntry manualEditEntry(Revision revision) {
         return new HistoryEntry(Optional.empty(), "unknown", "written by hand", revision);
     }
 
-    private Optional<HistoryEntry> entryOf(Revision revision) {
-        return entry(revision.version()).filter(entry -> entry.revision().equals(revision));
+    private Optional<HistoryEntry> readMatchingEntry(Revision revision) {
+        return readEntry(revision.version()).filter(entry -> entry.revision().equals(revision));
     }
 
-    private Optional<HistoryEntry> entry(long version) {
+    private Optional<HistoryEntry> readEntry(long version) {
         return store.entry(version).flatMap(bytes -> unpack(bytes, version));
     }
 
@@ -188,7 +188,7 @@ final class History {
     }
 
     private static String sanitizeLine(String text) {
-        return Formatting.message(text, MAX_LINE_LENGTH);
+        return Formatting.abbreviateMessage(text, MAX_LINE_LENGTH);
     }
 
     /** Removes credentials from URIs and masks password arguments. Errs on the side of removing too much. */

@@ -29,7 +29,9 @@ final class LocalCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
 
-    /** Chosen to exceed a typical hold (the pause of requests at cutover). */
+    /**
+     * The delay before saving a revision during a hold (the pause of requests at cutover). Longer than a typical hold.
+     */
     private static final Duration HOLD_WRITE_DELAY = Duration.ofMillis(250);
 
     /** The deferred write, or null if there is none. */
@@ -68,8 +70,8 @@ final class LocalCopy {
 
     /**
      * Saves a new revision. Call this before serving {@code next}, so that a restart never reverts to an older version.
-     * During a hold the write is deferred so that clients do not wait for the disk; fencing then stops a router that
-     * restarts with a stale version.
+     * During a hold the write is deferred so that clients do not wait for the disk. A router that then restarts with a
+     * stale version is stopped by the fence, the topology version recorded on the Redis nodes.
      */
     void update(Revision previous, Revision next, byte[] document, Scheduler scheduler) {
         pendingWrite.set(() -> save(next.version(), document));

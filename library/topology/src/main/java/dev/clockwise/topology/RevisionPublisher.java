@@ -38,11 +38,11 @@ final class RevisionPublisher {
             }
             if (existing != null) {
                 throw new VersionConflictException(
-                        store.name(), 0, existing, history.between(existing.version(), existing.version(), existing));
+                        store.name(), 0, existing, history.readRange(existing.version(), existing.version(), existing));
             }
             Revision next = first.withVersion(
                     store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
-            if (history.publish(content, null, next, new DocumentCache().write(next, content), command)) {
+            if (history.publish(content, null, next, new DocumentCache().serialize(next, content), command)) {
                 return next;
             }
         }
@@ -81,7 +81,7 @@ final class RevisionPublisher {
                             name,
                             expectedVersion,
                             previous,
-                            history.between(expectedVersion + 1, previous.version(), previous));
+                            history.readRange(expectedVersion + 1, previous.version(), previous));
                 }
                 requireEpoch(previous.topology(), next.topology());
                 next.requireReplicationKept(previous);

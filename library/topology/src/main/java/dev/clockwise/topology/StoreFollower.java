@@ -74,7 +74,7 @@ final class StoreFollower implements Store.Watcher {
     @Override
     public void onChange() {
         watchFailure = null;
-        refreshAfter(Duration.ZERO, readScheduled);
+        scheduleRefresh(Duration.ZERO, readScheduled);
     }
 
     @Override
@@ -83,7 +83,7 @@ final class StoreFollower implements Store.Watcher {
         if (pendingContent.getAndSet(written) == null) {
             scheduler.after(Duration.ZERO, () -> {
                 if (!tryAdopt(Objects.requireNonNull(pendingContent.getAndSet(null)))) {
-                    refreshAfter(Duration.ZERO, readScheduled);
+                    scheduleRefresh(Duration.ZERO, readScheduled);
                 }
                 feed.tell();
             });
@@ -103,7 +103,7 @@ final class StoreFollower implements Store.Watcher {
         });
     }
 
-    private void refreshAfter(Duration delay, AtomicBoolean scheduled) {
+    private void scheduleRefresh(Duration delay, AtomicBoolean scheduled) {
         if (!closed && scheduled.compareAndSet(false, true)) {
             scheduler.after(delay, () -> {
                 scheduled.set(false);
@@ -127,7 +127,7 @@ final class StoreFollower implements Store.Watcher {
             return false;
         } catch (RuntimeException e) {
             feed.fail(new StoreException(store.name(), "read failed: " + e, e));
-            refreshAfter(RETRY_DELAY, retryScheduled);
+            scheduleRefresh(RETRY_DELAY, retryScheduled);
             return false;
         } finally {
             feed.tell();
@@ -147,7 +147,7 @@ final class StoreFollower implements Store.Watcher {
                     feed.fail(e);
                 }
                 if (e instanceof StoreException) {
-                    refreshAfter(RETRY_DELAY, retryScheduled);
+                    scheduleRefresh(RETRY_DELAY, retryScheduled);
                 }
                 throw e;
             }
@@ -165,7 +165,7 @@ final class StoreFollower implements Store.Watcher {
     }
 
     private Revision parseAndValidate(Store.Content content) {
-        Revision revision = documentCache.read(content.bytes());
+        Revision revision = documentCache.lookUp(content.bytes());
         revision = revision == null
                 ? store.parse(content, feed.current().topology().nodes().size())
                 : revision;
@@ -199,7 +199,7 @@ final class StoreFollower implements Store.Watcher {
 
     /** Serializes a revision in the format of the previous document. The caller must hold {@link #lock}. */
     byte[] serialize(Revision revision, Store.Content previous) {
-        return documentCache.write(revision, previous);
+        return documentCache.serialize(revision, previous);
     }
 
     /** Makes a stored revision the current one. The caller must hold {@link #lock}. */

@@ -148,7 +148,7 @@ public final class StoreSource implements TopologySource {
 
     /** Returns the history of a store, oldest first. Works even if the current document is corrupt or missing. */
     public static List<HistoryEntry> recorded(Store store) {
-        return new History(store).all();
+        return new History(store).readAll();
     }
 
     /**
@@ -216,7 +216,7 @@ public final class StoreSource implements TopologySource {
     @Override
     public List<HistoryEntry> history(long first, long last) {
         refresh();
-        return history.between(first, last, current());
+        return history.readRange(first, last, current());
     }
 
     @Override

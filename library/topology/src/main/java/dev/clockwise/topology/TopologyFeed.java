@@ -51,12 +51,12 @@ public final class TopologyFeed implements AutoCloseable {
         @Override
         public void close() {
             closed = true;
-            subscriptions.remove(this);
+            subscribers.remove(this);
         }
     }
 
     private final String name;
-    private final List<Subscriber> subscriptions = new CopyOnWriteArrayList<>();
+    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private final AtomicInteger pending = new AtomicInteger();
     private volatile State state;
 
@@ -81,7 +81,7 @@ public final class TopologyFeed implements AutoCloseable {
     /** See {@link TopologySource#watch}. */
     public Subscription watch(Listener listener) {
         Subscriber subscriber = new Subscriber(listener);
-        subscriptions.add(subscriber);
+        subscribers.add(subscriber);
         tell();
         return subscriber;
     }
@@ -166,7 +166,7 @@ public final class TopologyFeed implements AutoCloseable {
         }
         int seen = 1;
         do {
-            for (Subscriber subscriber : subscriptions) {
+            for (Subscriber subscriber : subscribers) {
                 notifySubscriber(subscriber, state);
             }
             seen = pending.addAndGet(-seen);
@@ -205,6 +205,6 @@ public final class TopologyFeed implements AutoCloseable {
     /** Closes all subscriptions. */
     @Override
     public void close() {
-        subscriptions.forEach(Subscriber::close);
+        subscribers.forEach(Subscriber::close);
     }
 }

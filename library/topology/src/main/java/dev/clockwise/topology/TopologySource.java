@@ -73,8 +73,9 @@ public interface TopologySource extends AutoCloseable {
     CompletionStage<Revision> read();
 
     /**
-     * Like {@link #read}, but guarantees that no newer revision was published before this call, as fencing requires.
-     * Fails if the source only has access to a copy that may lag, such as a mounted ConfigMap.
+     * Like {@link #read}, but guarantees that no newer revision was published before this call. Routers need this
+     * guarantee to rule out that their topology is stale. Fails if the source only has access to a copy that may lag,
+     * such as a mounted ConfigMap.
      */
     default CompletionStage<Revision> readNewest() {
         return read();

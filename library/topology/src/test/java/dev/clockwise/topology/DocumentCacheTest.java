@@ -15,7 +15,7 @@ class DocumentCacheTest {
             Revision.of(7, Topology.of(Node.of("a"))).thenCopying(Topology.of(Node.of("a"), Node.of("b")));
     private final DocumentCache mover = new DocumentCache();
     private final DocumentCache router = new DocumentCache();
-    private final Store.Content content = new Store.Content(mover.write(copying, null), 1);
+    private final Store.Content content = new Store.Content(mover.serialize(copying, null), 1);
 
     @Test
     void cachesOnlyTheUpcomingHoldAndCutoverDocuments() {
@@ -24,14 +24,17 @@ class DocumentCacheTest {
 
         router.precomputeCutover(copying, content);
 
-        assertThat(router.read(mover.write(switched, content))).isEqualTo(switched);
-        assertThat(router.read(mover.write(holding, content))).isEqualTo(holding);
-        assertThat(router.read(mover.write(holding.withVersion(12), content))).isNull();
+        assertThat(router.lookUp(mover.serialize(switched, content))).isEqualTo(switched);
+        assertThat(router.lookUp(mover.serialize(holding, content))).isEqualTo(holding);
+        assertThat(router.lookUp(mover.serialize(holding.withVersion(12), content)))
+                .isNull();
         Revision other = copying.withVersion(7).thenCopying(Topology.of(Node.of("a"), Node.of("c")));
-        assertThat(router.read(mover.write(other.thenHolding(holding.deadline().orElseThrow()), content)))
+        assertThat(router.lookUp(
+                        mover.serialize(other.thenHolding(holding.deadline().orElseThrow()), content)))
                 .isNull();
-        assertThat(router.read(mover.write(holding.then(holding.topology()), content)))
+        assertThat(router.lookUp(mover.serialize(holding.then(holding.topology()), content)))
                 .isNull();
-        assertThat(router.read(mover.write(switched.withVersion(11), content))).isNull();
+        assertThat(router.lookUp(mover.serialize(switched.withVersion(11), content)))
+                .isNull();
     }
 }

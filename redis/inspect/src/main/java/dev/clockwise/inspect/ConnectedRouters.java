@@ -51,8 +51,8 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
      *
      * @param name its connection name
      * @param host its address as seen by a node
-     * @param since when its oldest connection was opened
-     * @param nodes the number of nodes it is connected to
+     * @param connectedSince when its oldest connection was opened
+     * @param connectedNodes the number of nodes it is connected to
      * @param version the lowest topology version it reports, or null if it reports none
      * @param state its topology relative to the given revision
      * @param canPublish whether it may publish a topology; null if unknown
@@ -61,8 +61,8 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
     public record RouterEntry(
             String name,
             String host,
-            Instant since,
-            int nodes,
+            Instant connectedSince,
+            int connectedNodes,
             @Nullable Long version,
             State state,
             @Nullable Boolean canPublish,
@@ -75,7 +75,7 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
             return new RouterEntry(
                     name,
                     host,
-                    since.isBefore(other.since) ? since : other.since,
+                    connectedSince.isBefore(other.connectedSince) ? connectedSince : other.connectedSince,
                     nodeCount,
                     lowest,
                     state.compareTo(other.state) > 0 ? state : other.state,
@@ -94,12 +94,12 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         List<Node> allNodes = revision.topology().nodes();
         Map<String, RouterEntry> routers = new ConcurrentHashMap<>();
         Map<Node, String> problems = new ConcurrentHashMap<>();
-        try (NodeClientFactory nodes = NodeClientFactory.open(allNodes, revision.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(allNodes, revision.version(), options)) {
             BlockingNodeClient.forEachConcurrently(allNodes, node -> {
-                try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                     parse(client.clients(), node, revision)
                             .forEach((name, router) ->
-                                    routers.merge(name, router, (a, b) -> a.merge(b, a.nodes() + 1)));
+                                    routers.merge(name, router, (a, b) -> a.merge(b, a.connectedNodes() + 1)));
                 } catch (MoveException e) {
                     problems.put(node, String.valueOf(e.getMessage()));
                 }
@@ -113,7 +113,8 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
 
     /** Returns the routers in one node's {@code CLIENT LIST} reply, by name. */
     public static Map<String, RouterEntry> parse(List<ClientEntry> clients, Node node, Revision revision) {
-        // For a router without a presence record, use the highest version in its connection names.
+        // A router normally announces its version in a dedicated connection name (see Presence). If it does not, use
+        // the highest version in the names of its other connections.
         Map<String, Presence> byRouter = new HashMap<>();
         Presence.parseAll(clients).forEach(presence -> byRouter.put(presence.router(), presence));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
@@ -124,12 +125,12 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
                 Presence presence = parsed.role().equals(Presence.UNREPORTED)
                         ? byRouter.getOrDefault(parsed.router(), parsed)
                         : parsed;
-                State state = state(presence, revision.version(), role);
-                Instant since = now.minusSeconds(client.number("age"));
+                State state = classify(presence, revision.version(), role);
+                Instant connectedSince = now.minusSeconds(client.number("age"));
                 RouterEntry router = new RouterEntry(
                         presence.router(),
                         client.address().replaceFirst(":\\d+$", ""),
-                        since,
+                        connectedSince,
                         1,
                         state == State.UNTOLD ? null : presence.version(),
                         state,
@@ -141,7 +142,7 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         return routers;
     }
 
-    private static State state(Presence presence, long version, String role) {
+    private static State classify(Presence presence, long version, String role) {
         boolean hasNoRecord = presence.role().equals(Presence.UNREPORTED);
         if (hasNoRecord && presence.version() == 0) {
             return State.UNTOLD;

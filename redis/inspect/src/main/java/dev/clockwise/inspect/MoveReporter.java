@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MoveReporter implements AutoCloseable {
 
-    /** The report is published on this many nodes; a router reads any one of them. */
+    /** Number of nodes on which the report is published. A router needs to read only one of them. */
     private static final int REPORT_NODE_COUNT = 3;
 
     private static final int INTERVAL_MILLIS = 250;
@@ -30,7 +30,7 @@ public final class MoveReporter implements AutoCloseable {
     private volatile @Nullable MoveReport report;
 
     /**
-     * Creates a reporter for the given nodes, which should include {@link #nodesOf} for both the old and the new
+     * Creates a reporter for the given nodes, which should include {@link #reportingNodes} for both the old and the new
      * topology.
      */
     public MoveReporter(List<Node> nodes, NodeOptions options) {
@@ -40,7 +40,7 @@ public final class MoveReporter implements AutoCloseable {
     }
 
     /** Returns the nodes of a topology on which reports are published. */
-    public static List<Node> nodesOf(Topology topology) {
+    public static List<Node> reportingNodes(Topology topology) {
         return topology.nodes().stream()
                 .filter(Node::isActive)
                 .limit(REPORT_NODE_COUNT)

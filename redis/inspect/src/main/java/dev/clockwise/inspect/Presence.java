@@ -44,7 +44,9 @@ public record Presence(
             Pattern.compile("(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
                     + "(?:,store:(\\w+))?(,can:replicate)?)?");
 
-    /** Returns a digest of the placement and the node id. Servers with equal roles own the same keys. */
+    /**
+     * Returns the node's role: a digest of the placement and the node id. Servers with equal roles own the same keys.
+     */
     public static String roleOf(Topology topology, Node node) {
         return UUID.nameUUIDFromBytes(
                         (topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8))

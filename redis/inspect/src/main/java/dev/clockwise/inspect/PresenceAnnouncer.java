@@ -27,14 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes this router's {@link Presence} on every node, so that an audit does not delete keys based on a different
- * topology. Uses one idle connection per node. Also passes the other routers' records to
- * {@link TopologyMismatchDetector}. All state is confined to one event loop.
+ * Announces the topology that this router serves on every node, as a {@link Presence} record, so that an audit does not
+ * delete keys based on a different topology. Uses one idle connection per node. Also passes the other routers' records
+ * to {@link TopologyMismatchDetector}. All state is confined to one event loop.
  */
 public final class PresenceAnnouncer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PresenceAnnouncer.class);
 
-    /** CLIENT LIST is slow on a node with many clients, so only one node is queried per interval. */
+    /**
+     * Interval between checks of the other routers' records. Each check queries only one node, because CLIENT LIST is
+     * slow on a node with many clients.
+     */
     private static final int CHECK_INTERVAL_SECONDS = 10;
 
     /**
@@ -43,11 +46,11 @@ public final class PresenceAnnouncer implements AutoCloseable {
      */
     private static final int PERMISSION_INTERVAL_SECONDS = 60;
 
-    private static final int POST_HOLD_DELAY_MILLIS = 20;
+    private static final int POST_CUTOVER_DELAY_MILLIS = 20;
 
     private final TopologyMismatchDetector mismatchDetector;
     private long ticks;
-    private boolean inHold;
+    private boolean requestsPaused;
     private @Nullable Boolean canPublish;
     private final RouterView router;
     private final long rerouteTtlMillis;
@@ -90,14 +93,14 @@ public final class PresenceAnnouncer implements AutoCloseable {
     }
 
     /**
-     * Refreshes the records without delaying requests paused by a move: during the hold, it leaves the refresh to the
-     * next tick, and afterward it waits briefly.
+     * Schedules a refresh of the records. While a move is pausing requests, the refresh is left to the next tick. Right
+     * after the pause, it is delayed briefly so that the paused requests run first.
      */
     private void afterTopologyChange() {
-        long delay = inHold ? POST_HOLD_DELAY_MILLIS : 0;
-        inHold = router.revision().deadline().isPresent();
-        if (!inHold) {
-            Future<?> unused = router.loop().schedule(this::refresh, delay, TimeUnit.MILLISECONDS);
+        long delayMillis = requestsPaused ? POST_CUTOVER_DELAY_MILLIS : 0;
+        requestsPaused = router.revision().deadline().isPresent();
+        if (!requestsPaused) {
+            Future<?> unused = router.loop().schedule(this::refresh, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -112,7 +115,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
                     .thenAccept(clients -> mismatchDetector.check(next.getKey(), Presence.parseAll(clients), ticks));
         }
         if (ticks % (Objects.equals(canPublish, true) ? PERMISSION_INTERVAL_SECONDS : CHECK_INTERVAL_SECONDS) == 0
-                && !inHold) {
+                && !requestsPaused) {
             CompletionStage<?> unused = router.mayPublish()
                     .thenAcceptAsync(
                             allowed -> {
@@ -158,7 +161,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
                     .toClientName();
             Announcement old = announcements.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
-                AsyncNodeClient client = old == null ? router.nodes().newClient(node) : old.client();
+                AsyncNodeClient client = old == null ? router.clientFactory().newClient(node) : old.client();
                 announcements.put(node, new Announcement(client, name));
                 replies.add(client.execute("CLIENT", "SETNAME", name));
             }

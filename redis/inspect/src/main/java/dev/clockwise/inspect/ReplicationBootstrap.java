@@ -33,9 +33,10 @@ public final class ReplicationBootstrap {
     public static Revision initialize(Revision revision) throws IOException {
         Topology topology = revision.topology();
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        try (NodeClientFactory nodes = NodeClientFactory.open(active, revision.version(), UnaryOperator.identity())) {
+        try (NodeClientFactory clientFactory =
+                NodeClientFactory.open(active, revision.version(), UnaryOperator.identity())) {
             List<Member> members = active.stream()
-                    .map(node -> Member.inSync(node.id(), claimIncarnation(nodes, node), revision.version()))
+                    .map(node -> Member.inSync(node.id(), claimIncarnation(clientFactory, node), revision.version()))
                     .toList();
             return revision.withReplication(Optional.of(Replication.of(topology, topology.replicas(), members)));
         } catch (MoveException e) {
@@ -43,8 +44,8 @@ public final class ReplicationBootstrap {
         }
     }
 
-    private static String claimIncarnation(NodeClientFactory nodes, Node node) {
-        try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, TIMEOUT_NANOS)) {
+    private static String claimIncarnation(NodeClientFactory clientFactory, Node node) {
+        try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, TIMEOUT_NANOS)) {
             return client.await(
                             "EVAL", Incarnation.claim(client.async().withRawErrors(), "", ThreadLocalRandom.current()))
                     .name();

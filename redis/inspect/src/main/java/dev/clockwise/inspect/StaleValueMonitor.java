@@ -30,11 +30,11 @@ public final class StaleValueMonitor {
     private final RouterView router;
 
     /** The scan for the topology that is about to be adopted. Confined to the event loop. */
-    private @Nullable Change pending;
+    private @Nullable PendingScan pending;
 
     private volatile CompletableFuture<StaleValues> latest = CompletableFuture.completedFuture(StaleValues.NONE);
 
-    private record Change(long version, CompletableFuture<StaleValues> search) {}
+    private record PendingScan(long version, CompletableFuture<StaleValues> scan) {}
 
     private StaleValueMonitor(RouterView router) {
         this.router = router;
@@ -59,35 +59,36 @@ public final class StaleValueMonitor {
         }
         Placement before = router.placement();
         CompletableFuture<StaleValues> earlier = latest;
-        CompletableFuture<StaleValues> search = CompletableFuture.supplyAsync(
-                        () -> isSame(before, after) ? earlier.join() : search(before, after),
+        CompletableFuture<StaleValues> scan = CompletableFuture.supplyAsync(
+                        () -> isSamePlacement(before, after) ? earlier.join() : scanTargets(before, after),
                         task -> new Thread(task, "clockwise-old-values").start())
                 .exceptionally(problem -> new StaleValues(
-                        List.of(), active(after).stream().map(Node::id).toList()));
-        pending = new Change(next.version(), search);
-        return search;
+                        List.of(), activeNodes(after).stream().map(Node::id).toList()));
+        pending = new PendingScan(next.version(), scan);
+        return scan;
     }
 
     /**
-     * Returns whether the router may have missed the cutover of a move, whose copied keys would be mistaken for stale
-     * values. Expected cutovers never reach this check. A move uses at least three versions for one epoch.
+     * Returns whether the router may have missed the cutover of a move, in which case the copied keys would be mistaken
+     * for stale values. A missed move shows as a gap in the versions, because a move publishes at least three versions
+     * but advances the epoch only once. This method is not called for a cutover that the router takes part in.
      */
     private static boolean mayHaveSkippedCutover(Revision served, Revision next) {
-        long versions = next.version() - served.version();
-        long epochs = next.topology().epoch() - served.topology().epoch();
-        return served.next().isPresent() ? versions > 1 : versions - epochs >= 2;
+        long versionDelta = next.version() - served.version();
+        long epochDelta = next.topology().epoch() - served.topology().epoch();
+        return served.next().isPresent() ? versionDelta > 1 : versionDelta - epochDelta >= 2;
     }
 
     private void onTopologyAdopted() {
         if (pending != null && pending.version() == router.revision().version()) {
-            latest = pending.search();
+            latest = pending.scan();
             pending = null;
         }
     }
 
-    private StaleValues search(Placement before, Placement after) {
+    private StaleValues scanTargets(Placement before, Placement after) {
         List<Node> targets = Movement.bestMethod(before, after) == Method.COUNTED
-                ? active(after)
+                ? activeNodes(after)
                 : Movement.of(before, after).flows().stream()
                         .map(Flow::to)
                         .filter(Node::isActive)
@@ -95,13 +96,14 @@ public final class StaleValueMonitor {
                         .toList();
         Set<String> rerouted = router.reroutes() ? router.downNodeIds() : Set.of();
         BooleanSupplier isBeforeAdoption = () -> router.placement().topology().equals(before.topology());
-        StaleValues staleValues = new StaleValues.Search(router.nodes(), before, after, rerouted, isBeforeAdoption)
+        StaleValues staleValues = new StaleValues.Search(
+                        router.clientFactory(), before, after, rerouted, isBeforeAdoption)
                 .run(targets, SCAN_TIMEOUT);
         long epoch = after.topology().epoch();
         staleValues
                 .found()
-                .forEach(holder ->
-                        LOG.warn("topology epoch {}: {}; see docs/reference/audit.md", epoch, holder.describe()));
+                .forEach(affectedNode ->
+                        LOG.warn("topology epoch {}: {}; see docs/reference/audit.md", epoch, affectedNode.describe()));
         if (!staleValues.unchecked().isEmpty()) {
             LOG.info(
                     "topology epoch {}: could not check these nodes for stale values: {}",
@@ -111,11 +113,11 @@ public final class StaleValueMonitor {
         return staleValues;
     }
 
-    private static boolean isSame(Placement before, Placement after) {
+    private static boolean isSamePlacement(Placement before, Placement after) {
         return before.topology().placementFingerprint().equals(after.topology().placementFingerprint());
     }
 
-    private static List<Node> active(Placement placement) {
+    private static List<Node> activeNodes(Placement placement) {
         return placement.topology().nodes().stream().filter(Node::isActive).toList();
     }
 }

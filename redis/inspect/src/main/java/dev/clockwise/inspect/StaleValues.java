@@ -52,8 +52,8 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
      * are reported as unchecked.
      */
     public static StaleValues scan(List<Node> targets, Placement before, Placement after, long version) {
-        try (NodeClientFactory nodes = NodeClientFactory.open(targets, version, options -> options)) {
-            return new Search(nodes, before, after, Set.of(), () -> true).run(targets, Duration.ofSeconds(2));
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, version, options -> options)) {
+            return new Search(clientFactory, before, after, Set.of(), () -> true).run(targets, Duration.ofSeconds(2));
         }
     }
 
@@ -65,22 +65,22 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
                         affected -> json.object(() -> json.node("id", affected.node())
                                 .number("keys", affected.keys())
                                 .number("seen", affected.scanned())
-                                .flag("complete", affected.complete())))
+                                .bool("complete", affected.complete())))
                 .array("unchecked", unchecked, json::text);
     }
 
     /**
      * The parameters of one scan.
      *
-     * @param rerouted the ids of down nodes, whose latest values are legitimately on fallback nodes
+     * @param reroutedNodeIds the ids of down nodes, whose latest values are legitimately on fallback nodes
      * @param isBeforeAdoption returns whether the old placement is still in use; keys seen after that may be fresh
      *     writes
      */
     public record Search(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             Placement before,
             Placement after,
-            Set<String> rerouted,
+            Set<String> reroutedNodeIds,
             BooleanSupplier isBeforeAdoption) {
         /** Samples the target nodes concurrently. */
         public StaleValues run(List<Node> targets, Duration timeout) {
@@ -89,7 +89,7 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
             BlockingNodeClient.forEachConcurrently(targets, node -> {
                 long remainingNanos = deadlineNanos - System.nanoTime();
                 if (remainingNanos > 0) {
-                    try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, remainingNanos)) {
+                    try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, remainingNanos)) {
                         sample(client, samples);
                     } catch (MoveException ignored) {
                         // Keep the partial result. A node without any sample is reported as unchecked.
@@ -111,13 +111,13 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
 
         private void sample(BlockingNodeClient client, Map<Node, AffectedNode> samples) {
             Node node = client.node();
-            Map<Node, Boolean> sources = new HashMap<>();
+            Map<Node, Boolean> isOtherServerByOwner = new HashMap<>();
             long keys = 0;
             while (client.hasMoreKeys(MAX_SAMPLE_KEYS)) {
                 long gained = client.nextKeys().stream()
                         .filter(key -> after.owner(key).id().equals(node.id()))
-                        .filter(key ->
-                                sources.computeIfAbsent(before.owner(key), owner -> isOnAnotherServer(owner, node)))
+                        .filter(key -> isOtherServerByOwner.computeIfAbsent(
+                                before.owner(key), owner -> isOnAnotherServer(owner, node)))
                         .count();
                 if (!isBeforeAdoption.getAsBoolean() || (keys == 0 && gained > 0 && isServedAlready(client))) {
                     return;
@@ -130,7 +130,7 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
         private boolean isOnAnotherServer(Node owner, Node target) {
             return !owner.isNone()
                     && !owner.id().equals(target.id())
-                    && !rerouted.contains(owner.id())
+                    && !reroutedNodeIds.contains(owner.id())
                     && !NodeClientFactory.hostAndPort(owner).equals(NodeClientFactory.hostAndPort(target));
         }
 

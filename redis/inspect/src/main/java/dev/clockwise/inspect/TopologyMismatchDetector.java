@@ -13,7 +13,9 @@ import java.util.function.Consumer;
  * topology from this one. Confined to one event loop.
  */
 final class TopologyMismatchDetector {
-    /** Routers adopt a change at slightly different times, so a version difference is tolerated for this long. */
+    /**
+     * Grace period before a version difference is reported, because routers adopt a change at slightly different times.
+     */
     static final int GRACE_PERIOD_SECONDS = 30;
 
     private static final int MAX_TRACKED = 10_000;
@@ -22,7 +24,7 @@ final class TopologyMismatchDetector {
 
     private final String ownName;
     private final Consumer<String> log;
-    private final Map<Mismatch, Long> firstSeen = new HashMap<>();
+    private final Map<Mismatch, Long> firstSeenSeconds = new HashMap<>();
     private final Set<Mismatch> reported = new HashSet<>();
 
     TopologyMismatchDetector(String ownName, Consumer<String> log) {
@@ -32,30 +34,30 @@ final class TopologyMismatchDetector {
 
     /** Checks the presence records of one node, which include this router's own. */
     void check(Node node, List<Presence> records, long nowSeconds) {
-        List<Presence> settled = records.stream()
+        List<Presence> stableRecords = records.stream()
                 .filter(presence -> !presence.role().equals(Presence.UNREPORTED)
                         && !presence.role().equals(Presence.CHANGING))
                 .toList();
-        List<Presence> own = settled.stream()
+        List<Presence> ownRecords = stableRecords.stream()
                 .filter(presence -> presence.router().equals(ownName))
                 .toList();
-        if (own.isEmpty()) {
+        if (ownRecords.isEmpty()) {
             return;
         }
-        if (firstSeen.size() > MAX_TRACKED) {
-            firstSeen.clear();
+        if (firstSeenSeconds.size() > MAX_TRACKED) {
+            firstSeenSeconds.clear();
             reported.clear();
         }
-        long version = own.get(0).version();
-        for (Presence other : settled) {
-            if (own.stream()
+        long version = ownRecords.get(0).version();
+        for (Presence other : stableRecords) {
+            if (ownRecords.stream()
                     .anyMatch(presence -> presence.version() == other.version()
                             && presence.role().equals(other.role())
                             && presence.addressDigest().equals(other.addressDigest()))) {
                 continue;
             }
             Mismatch mismatch = new Mismatch(version, other.router(), other.version());
-            long elapsedSeconds = nowSeconds - firstSeen.computeIfAbsent(mismatch, absent -> nowSeconds);
+            long elapsedSeconds = nowSeconds - firstSeenSeconds.computeIfAbsent(mismatch, absent -> nowSeconds);
             if ((other.version() == version || elapsedSeconds >= GRACE_PERIOD_SECONDS) && reported.add(mismatch)) {
                 String description = other.version() == version
                         ? "serves a different topology with the same version " + version

@@ -85,7 +85,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         LocalCluster cluster = new LocalCluster(binary, primaries, replicasPerPrimary, List.of(options));
         try {
-            cluster.form();
+            cluster.formCluster();
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException failure) {
             cluster.close();
@@ -93,7 +93,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private void form() throws IOException, InterruptedException {
+    private void formCluster() throws IOException, InterruptedException {
         int count = primaries * (1 + replicasPerPrimary);
         for (int i = 0; i < count; i++) {
             LocalRedis server = startSpare();
@@ -113,7 +113,7 @@ public final class LocalCluster implements AutoCloseable {
         for (int i = 0; i < count - primaries; i++) {
             LocalRedis replica = replicas().get(i);
             String id = execute(servers.get(i / replicasPerPrimary), "CLUSTER MYID");
-            await(replica, "CLUSTER NODES", id, 1);
+            awaitReplyLines(replica, "CLUSTER NODES", id, 1);
             execute(replica, "CLUSTER REPLICATE " + id);
         }
         // A node announces its new role only with its next ping. MEET propagates the role immediately.
@@ -125,17 +125,17 @@ public final class LocalCluster implements AutoCloseable {
             }
         }
         for (LocalRedis replica : replicas()) {
-            await(replica, "INFO replication", "master_link_status:up", 1);
+            awaitReplyLines(replica, "INFO replication", "master_link_status:up", 1);
         }
         for (LocalRedis primary : primaries()) {
-            await(primary, "INFO replication", "state=online", replicasPerPrimary);
+            awaitReplyLines(primary, "INFO replication", "state=online", replicasPerPrimary);
         }
         for (LocalRedis server : servers) {
-            await(server, "CLUSTER INFO", "cluster_state:ok", 1);
-            await(server, "CLUSTER INFO", "cluster_slots_ok:" + SLOTS, 1);
-            await(server, "CLUSTER NODES", "slave ", count - primaries);
-            await(server, "CLUSTER NODES", "master ", primaries);
-            await(server, "CLUSTER NODES", "handshake", 0);
+            awaitReplyLines(server, "CLUSTER INFO", "cluster_state:ok", 1);
+            awaitReplyLines(server, "CLUSTER INFO", "cluster_slots_ok:" + SLOTS, 1);
+            awaitReplyLines(server, "CLUSTER NODES", "slave ", count - primaries);
+            awaitReplyLines(server, "CLUSTER NODES", "master ", primaries);
+            awaitReplyLines(server, "CLUSTER NODES", "handshake", 0);
         }
     }
 
@@ -144,15 +144,15 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Polls a command until exactly {@code expectedLines} lines of its reply contain the text. */
-    private void await(LocalRedis server, String command, String text, int expectedLines)
+    private void awaitReplyLines(LocalRedis server, String command, String text, int expectedLines)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (execute(server, command)
                         .lines()
                         .filter(line -> line.contains(text))
                         .count()
                 != expectedLines) {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS)) {
+            if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS)) {
                 throw new IOException("the cluster did not form within " + START_TIMEOUT_SECONDS + " s: expected "
                         + expectedLines + " lines with \"" + text + "\" in " + command + " on port " + server.port());
             }
@@ -178,12 +178,12 @@ public final class LocalCluster implements AutoCloseable {
             request.append("$" + argument.getBytes(UTF_8).length + "\r\n" + argument + "\r\n");
         }
         socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-        String first = in.readLine();
-        if (first == null || first.startsWith("-")) {
-            throw new IOException(arguments[0] + " failed on port " + socket.getPort() + ": " + first);
+        String firstLine = in.readLine();
+        if (firstLine == null || firstLine.startsWith("-")) {
+            throw new IOException(arguments[0] + " failed on port " + socket.getPort() + ": " + firstLine);
         }
         StringBuilder text = new StringBuilder();
-        for (int remaining = first.startsWith("$") ? Integer.parseInt(first.substring(1)) : 0;
+        for (int remaining = firstLine.startsWith("$") ? Integer.parseInt(firstLine.substring(1)) : 0;
                 remaining > 0;
                 remaining--) {
             text.append((char) in.read());

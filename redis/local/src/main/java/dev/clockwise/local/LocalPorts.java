@@ -19,14 +19,14 @@ import java.util.concurrent.ThreadLocalRandom;
  * exits.
  */
 public final class LocalPorts {
-    /** A Redis Cluster node also listens on its port plus this offset, so that port is reserved too. */
+    /** Offset from a Redis Cluster node's client port to its bus port, which is reserved too. */
     static final int CLUSTER_BUS_OFFSET = 10_000;
 
     private static final int FIRST_PORT = 12_000;
     private static final int BLOCK_SIZE = 50;
     private static final int BLOCK_COUNT = CLUSTER_BUS_OFFSET / BLOCK_SIZE;
 
-    /** After using this many blocks, a JVM starts reusing its oldest ports. */
+    /** Maximum number of port blocks that a JVM locks before it starts reusing its oldest ports. */
     private static final int MAX_BLOCKS_PER_JVM = 16;
 
     private static final List<DatagramSocket> blockLocks = new ArrayList<>();

@@ -49,7 +49,7 @@ public record RedisBinary(Path path, String product, String version) {
     static RedisBinary select(Map<String, String> environment) throws IOException, InterruptedException {
         String configured = environment.getOrDefault(ENVIRONMENT_VARIABLE, "");
         if (configured.isEmpty()) {
-            for (Path installed : onPath(environment.getOrDefault("PATH", ""))) {
+            for (Path installed : findOnPath(environment.getOrDefault("PATH", ""))) {
                 try {
                     return probe(installed);
                 } catch (IOException unusable) {
@@ -78,14 +78,14 @@ public record RedisBinary(Path path, String product, String version) {
      * @throws InterruptedException if the thread is interrupted
      */
     public static RedisBinary bundled() throws IOException, InterruptedException {
-        return unpack(bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
+        return unpack(bundledResourcesFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
     }
 
     /**
      * Finds server executables on the PATH. Relative entries are skipped, so that a file in the working directory is
      * never run by accident.
      */
-    private static List<Path> onPath(String path) {
+    private static List<Path> findOnPath(String path) {
         List<Path> found = new ArrayList<>();
         for (String name : List.of("redis-server", "valkey-server")) {
             for (String directory : path.split(File.pathSeparator, -1)) {
@@ -101,7 +101,7 @@ public record RedisBinary(Path path, String product, String version) {
      * Returns the embedded-redis resources for a platform, in order of preference. The amd64 build needs OpenSSL 3; the
      * 386 build is statically linked.
      */
-    static List<String> bundledFor(String platform) throws IOException {
+    static List<String> bundledResourcesFor(String platform) throws IOException {
         return switch (platform) {
             case "Linux amd64" -> List.of("redis-server-6.2.6-v5-linux-amd64", "redis-server-6.2.7-linux-386");
             case "Linux aarch64" -> List.of("redis-server-6.2.7-linux-arm64");
@@ -113,7 +113,10 @@ public record RedisBinary(Path path, String product, String version) {
         };
     }
 
-    /** Extracts the first resource that runs into a temporary directory, which is deleted when the JVM exits. */
+    /**
+     * Extracts the resources one at a time and returns the first that runs on this machine. The file is placed in a
+     * temporary directory, which is deleted when the JVM exits.
+     */
     static RedisBinary unpack(List<String> resources) throws IOException, InterruptedException {
         Watchdog watchdog = Watchdog.forDirectory("clockwise-binary-");
         Runtime.getRuntime().addShutdownHook(new Thread(watchdog::close, "clockwise-redis-binary"));

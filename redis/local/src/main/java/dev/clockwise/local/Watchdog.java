@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
  * do not run.
  */
 public final class Watchdog implements AutoCloseable {
-    /** The script creates the directory itself, so that it can never leak, and then prints an empty line. */
+    /**
+     * The watchdog's shell script. It creates the directory itself, so that the directory cannot leak, and then prints
+     * an empty line to signal success.
+     */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM PIPE
             PATH=/usr/bin:/bin:$PATH
@@ -41,7 +44,9 @@ public final class Watchdog implements AutoCloseable {
             exit $status
             """;
 
-    /** Starts a new session, so that Ctrl-C does not reach the program. Not available on macOS. */
+    /**
+     * The program that starts the watchdog in a new session, so that Ctrl-C does not reach it. Not available on macOS.
+     */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -19,7 +19,7 @@ public final class Connection implements AutoCloseable {
 
     /** Sends a command whose arguments are encoded as UTF-8. See {@link Router#send(byte[]...)}. */
     public CompletableFuture<Value> send(String... arguments) {
-        return send(Router.bytes(arguments));
+        return send(Router.utf8(arguments));
     }
 
     /** Sends a command with binary arguments. See {@link Router#send(byte[]...)}. */

@@ -87,7 +87,7 @@ final class InProcessClient {
         Request request = null;
         boolean submitted = false;
         try {
-            request = RequestReader.request(ByteBufAllocator.DEFAULT, arguments);
+            request = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments);
             PendingRequest pending = new PendingRequest(request.frame(), reply);
             String error = validator.apply(request);
             if (error != null) {
@@ -115,8 +115,8 @@ final class InProcessClient {
     }
 
     /**
-     * Returns the error for an oversized request, or null. Sending such a request would close the session for all its
-     * users.
+     * Returns the error for an oversized request, or null. Sending an oversized request would close the session for all
+     * callers that share it.
      */
     private @Nullable String checkSize(byte[][] arguments) {
         if (arguments.length > limits.arguments()) {
@@ -197,7 +197,7 @@ final class InProcessClient {
     private final class FutureCompletingSink implements ReplySink {
 
         @Override
-        public void reply(ByteBuf reply) {
+        public void writeReply(ByteBuf reply) {
             PendingRequest pending = inFlight.remove();
             pendingCount.decrementAndGet();
             try {

@@ -54,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalRouter implements AutoCloseable {
 
-    /** Compatibility options that some frameworks need. Each corresponds to a field of the server document. */
+    /**
+     * Compatibility options that some frameworks need. Each option corresponds to a field of the server document (the
+     * configuration file of the router).
+     */
     public enum Option {
         /** {@code together: same-node}: allows a multi-key command whenever its keys happen to be on the same node. */
         SAME_NODE,
@@ -81,7 +84,7 @@ public final class LocalRouter implements AutoCloseable {
     private final URI uri;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private LocalRouter(TopologySource source, boolean ownsSource, FleetOptions fleet, List<Option> options) {
+    private LocalRouter(TopologySource source, boolean ownsSource, FleetOptions fleetOptions, List<Option> options) {
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
         String password = HexFormat.of().formatHex(random);
@@ -97,7 +100,7 @@ public final class LocalRouter implements AutoCloseable {
         loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
         RedisRouter started = null;
         try {
-            started = new RedisRouter(source, loops, fleet, FailurePolicy.STAND_IN_LIFE);
+            started = new RedisRouter(source, loops, fleetOptions, FailurePolicy.STAND_IN_LIFE);
             router = started;
             channel = listen(loops, started, clientPolicy);
         } catch (RuntimeException e) {
@@ -139,13 +142,13 @@ public final class LocalRouter implements AutoCloseable {
      * Starts a router with custom timeout, TLS or replication options. The caller remains responsible for closing the
      * source.
      */
-    public static LocalRouter start(TopologySource source, FleetOptions fleet, Option... options) {
-        return new LocalRouter(source, false, fleet, List.of(options));
+    public static LocalRouter start(TopologySource source, FleetOptions fleetOptions, Option... options) {
+        return new LocalRouter(source, false, fleetOptions, List.of(options));
     }
 
     private static Channel listen(EventLoops loops, RedisRouter router, ClientPolicy clientPolicy) {
         FleetLoop loop = router.fleet().controlLoop();
-        RedisCommands commands = router.commands(loop, clientPolicy);
+        RedisCommands commands = router.newCommandHandler(loop, clientPolicy);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(() -> loops.newServerChannel(NetUtil.LOCALHOST4))

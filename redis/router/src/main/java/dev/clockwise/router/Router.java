@@ -65,7 +65,7 @@ public final class Router implements AutoCloseable {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
             loop = router.fleet().controlLoop();
 
-            commands = router.commands(loop, ClientPolicy.OPEN);
+            commands = router.newCommandHandler(loop, ClientPolicy.OPEN);
             sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();
@@ -104,7 +104,7 @@ public final class Router implements AutoCloseable {
 
     /** Sends a command whose arguments are encoded as UTF-8. See {@link #send(byte[]...)}. */
     public CompletableFuture<Value> send(String... arguments) {
-        return send(bytes(arguments));
+        return send(utf8(arguments));
     }
 
     /**
@@ -144,21 +144,21 @@ public final class Router implements AutoCloseable {
         return arguments;
     }
 
-    static byte[][] bytes(String... arguments) {
+    static byte[][] utf8(String... arguments) {
         byte[][] bytes = new byte[arguments.length][];
         for (int i = 0; i < arguments.length; i++) {
-            bytes[i] = bytes(arguments[i]);
+            bytes[i] = utf8(arguments[i]);
         }
         return bytes;
     }
 
-    private static byte[] bytes(String text) {
+    private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private CompletableFuture<Value> execute(String command, byte[]... arguments) {
         byte[][] request = new byte[arguments.length + 1][];
-        request[0] = bytes(command);
+        request[0] = utf8(command);
         System.arraycopy(arguments, 0, request, 1, arguments.length);
         return sharedClient.send(request);
     }
@@ -189,7 +189,7 @@ public final class Router implements AutoCloseable {
         return value instanceof Value.Text text ? text.bytes() : null;
     }
 
-    private static long number(Value value) {
+    private static long asLong(Value value) {
         if (value instanceof Value.Number number) {
             return number.number();
         }
@@ -204,7 +204,7 @@ public final class Router implements AutoCloseable {
     /** Returns the value of a key decoded as UTF-8, or empty if the key does not exist. */
     public CompletableFuture<Optional<String>> get(String key) {
         return mapReply(
-                execute("GET", bytes(key)),
+                execute("GET", utf8(key)),
                 value -> Optional.ofNullable(bytesOrNull(value))
                         .map(bytes -> new String(bytes, StandardCharsets.UTF_8)));
     }
@@ -236,7 +236,7 @@ public final class Router implements AutoCloseable {
 
     /** Sets a key to a UTF-8 string and removes any expiration. */
     public CompletableFuture<Void> set(String key, String value) {
-        return set(bytes(key), bytes(value));
+        return set(utf8(key), utf8(value));
     }
 
     /**
@@ -245,12 +245,12 @@ public final class Router implements AutoCloseable {
      * @param ttl at least one millisecond; truncated to whole milliseconds
      */
     public CompletableFuture<Void> set(byte[] key, byte[] value, Duration ttl) {
-        return mapReply(execute("SET", key, value, bytes("PX"), bytes(Long.toString(ttl.toMillis()))), done -> null);
+        return mapReply(execute("SET", key, value, utf8("PX"), utf8(Long.toString(ttl.toMillis()))), done -> null);
     }
 
     /** Sets a key if it does not exist, and returns whether it was set. */
     public CompletableFuture<Boolean> setIfAbsent(byte[] key, byte[] value) {
-        return mapReply(execute("SET", key, value, bytes("NX")), reply -> reply instanceof Value.Text);
+        return mapReply(execute("SET", key, value, utf8("NX")), reply -> reply instanceof Value.Text);
     }
 
     /**
@@ -267,27 +267,27 @@ public final class Router implements AutoCloseable {
 
     /** Deletes a key, and returns whether it existed. */
     public CompletableFuture<Boolean> delete(byte[] key) {
-        return mapReply(execute("DEL", key), reply -> number(reply) > 0);
+        return mapReply(execute("DEL", key), reply -> asLong(reply) > 0);
     }
 
     /** Deletes a key, and returns whether it existed. */
     public CompletableFuture<Boolean> delete(String key) {
-        return delete(bytes(key));
+        return delete(utf8(key));
     }
 
     /** Returns whether a key exists. */
     public CompletableFuture<Boolean> exists(byte[] key) {
-        return mapReply(execute("EXISTS", key), reply -> number(reply) > 0);
+        return mapReply(execute("EXISTS", key), reply -> asLong(reply) > 0);
     }
 
     /** Sets the time to live of a key, and returns whether the key exists. */
     public CompletableFuture<Boolean> expire(byte[] key, Duration ttl) {
-        return mapReply(execute("PEXPIRE", key, bytes(Long.toString(ttl.toMillis()))), reply -> number(reply) > 0);
+        return mapReply(execute("PEXPIRE", key, utf8(Long.toString(ttl.toMillis()))), reply -> asLong(reply) > 0);
     }
 
     /** Increments a key by {@code delta} and returns the new value. A missing key counts as 0. */
     public CompletableFuture<Long> add(byte[] key, long delta) {
-        return mapReply(execute("INCRBY", key, bytes(Long.toString(delta))), Router::number);
+        return mapReply(execute("INCRBY", key, utf8(Long.toString(delta))), Router::asLong);
     }
 
     /**

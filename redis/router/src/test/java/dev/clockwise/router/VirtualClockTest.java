@@ -88,7 +88,7 @@ class VirtualClockTest implements Environment {
             RequestReader reader = new RequestReader(Limits.DEFAULT);
             for (Request request = reader.read(bytes); request != null; request = reader.read(bytes)) {
                 if (!request.argumentEquals(0, "incr")) {
-                    ChannelFuture unused = context.writeAndFlush(RedisProtocol.RESP2.write(RespWriter::nullValue));
+                    ChannelFuture unused = context.writeAndFlush(RedisProtocol.RESP2.encode(RespWriter::nullValue));
                 }
                 request.release();
             }
@@ -111,7 +111,7 @@ class VirtualClockTest implements Environment {
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().controlLoop();
             Connection client = new Connection(
-                    new InProcessClient(nodes, router.commands(nodes, ClientPolicy.OPEN), Limits.DEFAULT));
+                    new InProcessClient(nodes, router.newCommandHandler(nodes, ClientPolicy.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
             CompletableFuture<String> lost =
                     client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));

@@ -7,16 +7,22 @@ import java.lang.management.ManagementFactory;
 /** Divides the process's file descriptor limit ({@code ulimit -n}) among the admin server, nodes and clients. */
 public final class OpenFileLimits {
 
-    /** Reserved for topology files, certificates, listening sockets, the tutorial's Redis, and rejecting a client. */
+    /**
+     * Descriptors reserved for topology files, certificates, listening sockets, the tutorial's Redis server, and
+     * accepting a client in order to reject it.
+     */
     private static final int RESERVED = 24;
 
-    /** Three for event polling and one for DNS resolution. */
+    /** Descriptors per event loop: three for event polling and one for DNS resolution. */
     private static final int PER_LOOP = 4;
 
-    /** One connection each for RESP2, RESP3, subscriptions, and killing a broken connection. */
+    /**
+     * Descriptors per node and event loop: one connection each for RESP2, RESP3, subscriptions, and killing a broken
+     * connection.
+     */
     private static final int PER_NODE_AND_LOOP = 4;
 
-    /** For the router's control connections and the pipes to an embedded server. */
+    /** Descriptors per node, for the router's control connections and the pipes to an embedded server. */
     private static final int PER_NODE = 4;
 
     private static final int MAX_ADMIN_CONNECTIONS = 64;
@@ -24,21 +30,21 @@ public final class OpenFileLimits {
     private OpenFileLimits() {}
 
     /** Returns the maximum number of concurrent admin connections. */
-    public static int forAdmin() {
+    public static int maxAdminConnections() {
         return (int) Math.min(MAX_ADMIN_CONNECTIONS, limit() / 16);
     }
 
     /** Returns the descriptors to reserve for the given number of nodes, plus one node that may be added. */
-    static long forNodes(int nodes, int loops) {
+    static long descriptorsForNodes(int nodes, int loops) {
         return (nodes + 1L) * (PER_NODE + PER_NODE_AND_LOOP * (long) loops);
     }
 
     /** Returns the budget left for nodes and clients after starting the given event loops and the admin server. */
-    static DescriptorBudget remaining(int loops) {
+    static DescriptorBudget remainingBudget(int loops) {
         long open = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getOpenFileDescriptorCount()
                 : 0;
-        return new DescriptorBudget(limit() - open - RESERVED - forAdmin() - PER_LOOP * (loops + 1L));
+        return new DescriptorBudget(limit() - open - RESERVED - maxAdminConnections() - PER_LOOP * (loops + 1L));
     }
 
     private static long limit() {

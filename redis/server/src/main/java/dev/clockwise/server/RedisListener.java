@@ -39,13 +39,13 @@ public final class RedisListener implements AutoCloseable {
 
     private final ServerThreads threads;
     private final boolean ownsThreads;
-    private final StaleValueMonitor staleValueWatch;
-    private final PresenceAnnouncer presence;
+    private final StaleValueMonitor staleValueMonitor;
+    private final PresenceAnnouncer presenceAnnouncer;
     private final TopologySource source;
     private final RedisRouter router;
     private final HotKeyDetector hotKeys;
     private final HotKeyOptions hotKeyOptions;
-    private final String cluster;
+    private final String clusterName;
     private final int maxClients;
     private final ClientAcceptor acceptor;
     private final Channel channel;
@@ -62,18 +62,18 @@ public final class RedisListener implements AutoCloseable {
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
-        staleValueWatch = StaleValueMonitor.start(router.fleet());
-        presence = new PresenceAnnouncer(router.fleet(), options.rerouteTtl());
+        staleValueMonitor = StaleValueMonitor.start(router.fleet());
+        presenceAnnouncer = new PresenceAnnouncer(router.fleet(), options.rerouteTtl());
         this.source = source;
         this.router = router;
         this.hotKeys = hotKeys;
         hotKeyOptions = options.hotKeys();
-        cluster = options.cluster();
+        clusterName = options.clusterName();
         maxClients = options.clients().limits().maxClients();
         acceptor = new ClientAcceptor(router, options.clients(), threads.passwordExecutor());
         DescriptorBudget descriptors = threads.loops().descriptors();
         int loops = router.fleet().loops().size();
-        descriptors.reserve(() -> OpenFileLimits.forNodes(
+        descriptors.reserve(() -> OpenFileLimits.descriptorsForNodes(
                 router.fleet().table().topology().nodes().size(), loops));
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().enableKeepAlive(bootstrap);
@@ -135,7 +135,7 @@ public final class RedisListener implements AutoCloseable {
             if (detect) {
                 hotKeys.startReviewing(router);
             }
-            FleetLog.warnAboutLikelyMistakes("cluster " + options.cluster(), source.current());
+            FleetLog.warnAboutLikelyMistakes("cluster " + options.clusterName(), source.current());
             return new RedisListener(threads, ownsThreads, source, router, hotKeys, options);
         } catch (IOException | RuntimeException e) {
             router.close();
@@ -149,8 +149,8 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /** Returns the name of this listener's entry under {@code clusters} in the configuration. */
-    public String cluster() {
-        return cluster;
+    public String clusterName() {
+        return clusterName;
     }
 
     /** Returns the maximum number of concurrent clients. */
@@ -184,15 +184,15 @@ public final class RedisListener implements AutoCloseable {
      * Starts advertising the served topology version on each node, which an audit checks before removing stray keys.
      * Call at most once.
      */
-    public void startPresence() {
+    public void startAnnouncingPresence() {
         if (!fleet().table().isCluster()) {
-            presence.start();
+            presenceAnnouncer.start();
         }
     }
 
     /** Returns the stale values that the last placement change exposed. */
     public StaleValues staleValues() {
-        return staleValueWatch.latest();
+        return staleValueMonitor.latest();
     }
 
     /** Returns the connected clients. */
@@ -220,7 +220,7 @@ public final class RedisListener implements AutoCloseable {
     /** Stops accepting clients, and closes each existing connection after its pending replies are sent. */
     void startDraining() {
         draining = true;
-        LOG.info("cluster {} is draining: accepting no new clients and finishing pending replies", cluster);
+        LOG.info("cluster {} is draining: accepting no new clients and finishing pending replies", clusterName);
         await(channel.close());
         clients().all().forEach(client -> client.session().drain());
     }
@@ -232,7 +232,7 @@ public final class RedisListener implements AutoCloseable {
             return;
         }
         await(channel.close());
-        presence.close();
+        presenceAnnouncer.close();
         router.close();
         if (ownsThreads) {
             threads.close();

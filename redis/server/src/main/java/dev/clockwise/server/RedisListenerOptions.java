@@ -10,7 +10,7 @@ import java.time.Duration;
 /**
  * The configuration of a {@link RedisListener}.
  *
- * @param cluster the name used in logs and in the {@code cluster} metric label
+ * @param clusterName the name used in logs and in the {@code clusterName} metric label
  * @param address the address to bind; port 0 picks a free port
  * @param threads the number of event loops
  * @param fleet the options for connections to nodes
@@ -19,7 +19,7 @@ import java.time.Duration;
  * @param hotKeys the options for hot key detection and caching
  */
 public record RedisListenerOptions(
-        String cluster,
+        String clusterName,
         InetSocketAddress address,
         int threads,
         FleetOptions fleet,
@@ -34,16 +34,16 @@ public record RedisListenerOptions(
 
     /** Returns a copy with a different TTL for rerouted writes. */
     public RedisListenerOptions withRerouteTtl(Duration ttl) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, ttl, clients, hotKeys);
+        return new RedisListenerOptions(clusterName, address, threads, fleet, ttl, clients, hotKeys);
     }
 
     /** Returns a copy with different hot key options. */
     public RedisListenerOptions withHotKeys(HotKeyOptions options) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, rerouteTtl, clients, options);
+        return new RedisListenerOptions(clusterName, address, threads, fleet, rerouteTtl, clients, options);
     }
 
     /** Returns a copy with different client options. */
     public RedisListenerOptions withClients(ClientOptions options) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, rerouteTtl, options, hotKeys);
+        return new RedisListenerOptions(clusterName, address, threads, fleet, rerouteTtl, options, hotKeys);
     }
 }

@@ -30,11 +30,11 @@ public final class RouterServer implements AutoCloseable {
     /**
      * A running entry of the server document.
      *
-     * @param cluster its configuration
+     * @param settings its configuration
      * @param source its topology source
      * @param listener its client listener
      */
-    public record RunningCluster(ClusterSettings cluster, TopologySource source, RedisListener listener) {}
+    public record RunningCluster(ClusterSettings settings, TopologySource source, RedisListener listener) {}
 
     private RouterServer(ServerThreads threads) {
         this.threads = threads;
@@ -51,15 +51,15 @@ public final class RouterServer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #start(ServerDocument)}, but uses {@code sources} to open every topology other than a Redis Cluster.
-     * The server closes the sources.
+     * Like {@link #start(ServerDocument)}, but uses {@code sourceOpener} to open every topology other than a Redis
+     * Cluster. The server closes the sources.
      */
-    public static RouterServer start(ServerDocument document, Function<String, TopologySource> sources)
+    public static RouterServer start(ServerDocument document, Function<String, TopologySource> sourceOpener)
             throws IOException {
         RouterServer server = new RouterServer(ServerThreads.start(document.threads()));
         try {
-            for (ClusterSettings cluster : document.clusters()) {
-                server.startListener(cluster, openSource(cluster, sources));
+            for (ClusterSettings settings : document.clusters()) {
+                server.startListener(settings, openSource(settings, sourceOpener));
             }
             return server;
         } catch (IOException | RuntimeException e) {
@@ -72,55 +72,55 @@ public final class RouterServer implements AutoCloseable {
      * Opens a topology source. A Redis Cluster topology is read from the nodes themselves, so it needs their TLS
      * settings.
      */
-    private static TopologySource openSource(ClusterSettings cluster, Function<String, TopologySource> sources)
+    private static TopologySource openSource(ClusterSettings settings, Function<String, TopologySource> sourceOpener)
             throws IOException {
-        if (!ClusterAddress.isClusterUri(cluster.topology())) {
-            return sources.apply(cluster.topology());
+        if (!ClusterAddress.isClusterUri(settings.topology())) {
+            return sourceOpener.apply(settings.topology());
         }
-        NodeOptions nodes = nodeOptions(cluster);
-        return ClusterSource.open(cluster.topology(), defaults -> nodes);
+        NodeOptions nodes = nodeOptions(settings);
+        return ClusterSource.open(settings.topology(), defaults -> nodes);
     }
 
-    private void startListener(ClusterSettings cluster, TopologySource source) throws IOException {
+    private void startListener(ClusterSettings settings, TopologySource source) throws IOException {
         try {
-            RedisListener listener = RedisListener.start(threads, false, source, listenerOptions(cluster));
-            clusters.add(new RunningCluster(cluster, source, listener));
-            listener.startPresence();
+            RedisListener listener = RedisListener.start(threads, false, source, listenerOptions(settings));
+            clusters.add(new RunningCluster(settings, source, listener));
+            listener.startAnnouncingPresence();
         } catch (IOException | RuntimeException e) {
             source.close();
             throw e;
         }
     }
 
-    private static RedisListenerOptions listenerOptions(ClusterSettings cluster) throws IOException {
-        PemFiles tls = cluster.tls();
+    private static RedisListenerOptions listenerOptions(ClusterSettings settings) throws IOException {
+        PemFiles tls = settings.tls();
         ClientOptions clientOptions = new ClientOptions(
-                cluster.limits(),
-                cluster.users(),
-                cluster.allow(),
+                settings.limits(),
+                settings.users(),
+                settings.allowedNetworks(),
                 tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()),
-                new Compatibility(cluster.multiKeyRule(), cluster.splitTransactions(), cluster.exactSubscribers()),
-                cluster.slowlogUsers());
+                new Compatibility(settings.multiKeyRule(), settings.splitTransactions(), settings.exactSubscribers()),
+                settings.slowlogUsers());
         return new RedisListenerOptions(
-                cluster.name(),
-                cluster.listen(),
+                settings.name(),
+                settings.listenAddress(),
                 1,
-                FleetOptions.of(nodeOptions(cluster))
-                        .withPolicy(cluster.policy())
-                        .withChecks(cluster.checks())
-                        .withReplication(cluster.replication()),
-                cluster.rerouteTtl(),
+                FleetOptions.of(nodeOptions(settings))
+                        .withPolicy(settings.policy())
+                        .withChecks(settings.healthChecks())
+                        .withReplication(settings.replication()),
+                settings.rerouteTtl(),
                 clientOptions,
-                cluster.hotKeys());
+                settings.hotKeys());
     }
 
-    private static NodeOptions nodeOptions(ClusterSettings cluster) throws IOException {
-        NodeOptions options = NodeOptions.of("clockwise-" + cluster.name() + "-"
+    private static NodeOptions nodeOptions(ClusterSettings settings) throws IOException {
+        NodeOptions options = NodeOptions.of("clockwise-" + settings.name() + "-"
                         + ProcessHandle.current().pid())
-                .withConnectTimeout(cluster.timeouts().connect())
-                .withReplyTimeout(cluster.timeouts().reply());
-        Path ca = cluster.nodesCa();
-        PemFiles clientIdentity = cluster.nodesCertificate();
+                .withConnectTimeout(settings.timeouts().connect())
+                .withReplyTimeout(settings.timeouts().reply());
+        Path ca = settings.nodesCa();
+        PemFiles clientIdentity = settings.nodesCertificate();
         return ca == null && clientIdentity == null
                 ? options
                 : options.withTls(NodeTlsContexts.create(ca, clientIdentity));

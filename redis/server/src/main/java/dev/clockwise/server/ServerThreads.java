@@ -38,7 +38,7 @@ record ServerThreads(EventLoops loops, ExecutorService passwordExecutor, Schedul
                 new DefaultThreadFactory("clockwise-password", true));
         passwordExecutor.allowCoreThreadTimeOut(true);
         return new ServerThreads(
-                EventLoops.start("clockwise", loops, OpenFileLimits.remaining(loops), MemoryBudget.PROCESS),
+                EventLoops.start("clockwise", loops, OpenFileLimits.remainingBudget(loops), MemoryBudget.PROCESS),
                 passwordExecutor,
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-files", true)));
     }

@@ -37,7 +37,7 @@ class VersionsTest {
                 TestServer fleet = TestServer.of(folder, List.of(one.port()));
                 TestClient client = fleet.talk();
                 TestClient direct = two.connect()) {
-            fleet.listener().startPresence();
+            fleet.listener().startAnnouncingPresence();
             OnTwoServers.setFence(direct, 2);
             Revision moved =
                     Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', two.port())));

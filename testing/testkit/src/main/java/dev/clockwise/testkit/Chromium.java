@@ -72,7 +72,7 @@ public final class Chromium implements AutoCloseable {
         process = builder.start();
         try {
             Path port = directory.resolve("DevToolsActivePort");
-            until("Chromium is listening", () -> port.toFile().length() > 0 || !process.isAlive());
+            waitUntil("Chromium is listening", () -> port.toFile().length() > 0 || !process.isAlive());
             socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
                     .buildAsync(
@@ -177,7 +177,7 @@ public final class Chromium implements AutoCloseable {
     private void load(String url) {
         int loaded = events("Page.loadEventFired").size();
         call("Page.navigate", Map.of("url", url));
-        until(url + " is loaded", () -> events("Page.loadEventFired").size() > loaded);
+        waitUntil(url + " is loaded", () -> events("Page.loadEventFired").size() > loaded);
     }
 
     /** Sets the size of the window. */
@@ -211,11 +211,11 @@ public final class Chromium implements AutoCloseable {
 
     /** Waits until an expression in the page is true. */
     public void await(String expression) {
-        until(expression, () -> eval("!!(" + expression + ")").asBoolean());
+        waitUntil(expression, () -> eval("!!(" + expression + ")").asBoolean());
     }
 
     /** Waits until a condition is true, or fails after the timeout. */
-    public void until(String description, BooleanSupplier condition) {
+    public void waitUntil(String description, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!isSatisfied(condition)) {
             if (System.nanoTime() - deadlineNanos > 0) {
@@ -274,7 +274,9 @@ public final class Chromium implements AutoCloseable {
         killTree(process);
     }
 
-    /** Kills the parent first, because it would otherwise restart its children. */
+    /**
+     * Kills a process and its descendants. The parent is killed first, because it would otherwise restart its children.
+     */
     private static void killTree(Process process) {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();

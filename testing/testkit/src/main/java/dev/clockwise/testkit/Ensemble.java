@@ -23,12 +23,12 @@ public interface Ensemble extends AutoCloseable {
     List<Integer> ports();
 
     /** Returns the store URI for a path such as {@code /site}. */
-    default String name(String path) {
-        return name(ports(), path);
+    default String storeUri(String path) {
+        return storeUri(ports(), path);
     }
 
     /** Returns the store URI for a path using other ports, such as those of proxies. */
-    default String name(List<Integer> ports, String path) {
+    default String storeUri(List<Integer> ports, String path) {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",", scheme() + "://", path));
     }
 
@@ -39,7 +39,7 @@ public interface Ensemble extends AutoCloseable {
     void restart(int member) throws Exception;
 
     /** Waits for a leader and returns its index. */
-    int leader() throws Exception;
+    int awaitLeader() throws Exception;
 
     /**
      * Discards the server state that watches depend on: ZooKeeper expires all sessions, and etcd compacts its history.

@@ -37,7 +37,7 @@ public final class EtcdEnsemble implements Ensemble {
                 ensemble.members.add(new RunningPeer("etcd"));
                 ensemble.restart(i);
             }
-            ensemble.leader();
+            ensemble.awaitLeader();
             return ensemble;
         } catch (IOException | InterruptedException | RuntimeException e) {
             ensemble.close();
@@ -85,7 +85,7 @@ public final class EtcdEnsemble implements Ensemble {
     }
 
     @Override
-    public int leader() throws InterruptedException {
+    public int awaitLeader() throws InterruptedException {
         return LeaderProbe.awaitLeader(ports, port -> {
             String status = post(port, "maintenance/status", "{}");
             return number(status, "leader").equals(number(status, "member_id"));
@@ -100,7 +100,7 @@ public final class EtcdEnsemble implements Ensemble {
 
     /** Posts JSON to a gateway method of the leader, such as {@code auth/enable}, and returns the response body. */
     public String call(String method, String json) throws IOException, InterruptedException {
-        return post(ports.get(leader()), method, json);
+        return post(ports.get(awaitLeader()), method, json);
     }
 
     private String post(int port, String method, String json) throws IOException, InterruptedException {

@@ -45,7 +45,7 @@ public final class FaultProxy implements AutoCloseable {
 
     private volatile int targetPort;
     private volatile boolean closed;
-    private final AtomicInteger accepted = new AtomicInteger();
+    private final AtomicInteger acceptedCount = new AtomicInteger();
     private volatile int openCount;
     private @Nullable ServerSocketChannel listener;
     private NetworkFault fault = NetworkFault.NONE;
@@ -151,8 +151,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** Returns the total number of connections accepted. */
-    public int accepted() {
-        return accepted.get();
+    public int acceptedCount() {
+        return acceptedCount.get();
     }
 
     /** Returns the number of currently open connections. */
@@ -226,7 +226,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private long now() {
+    private long nowNanos() {
         return System.nanoTime() - startNanos;
     }
 
@@ -234,7 +234,7 @@ public final class FaultProxy implements AutoCloseable {
         if (wakeupNanos == Long.MAX_VALUE) {
             selector.select();
         } else {
-            long millis = TimeUnit.NANOSECONDS.toMillis(wakeupNanos - now());
+            long millis = TimeUnit.NANOSECONDS.toMillis(wakeupNanos - nowNanos());
             selector.select(Math.max(1, millis));
         }
     }
@@ -248,7 +248,7 @@ public final class FaultProxy implements AutoCloseable {
             target.configureBlocking(false);
             boolean reachable = tryConnect(target);
             ProxiedConnection connection = new ProxiedConnection(client, target, selector);
-            accepted.incrementAndGet();
+            acceptedCount.incrementAndGet();
             if (reachable) {
                 connections.add(connection);
             } else {
@@ -268,11 +268,11 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     private long forwardAll() {
-        long now = now();
+        long nowNanos = nowNanos();
         long wakeupNanos = Long.MAX_VALUE;
         for (ProxiedConnection connection : connections) {
             if (!connection.isClosed()) {
-                wakeupNanos = Math.min(wakeupNanos, connection.forward(faultOf(connection), now));
+                wakeupNanos = Math.min(wakeupNanos, connection.forward(faultOf(connection), nowNanos));
             }
         }
         connections.removeIf(ProxiedConnection::isClosed);
@@ -282,8 +282,8 @@ public final class FaultProxy implements AutoCloseable {
 
     private NetworkFault faultOf(ProxiedConnection connection) {
         for (String name : isolatedClients) {
-            if (connection.greeting().contains(name)) {
-                return NetworkFault.DEAF;
+            if (connection.firstClientBytes().contains(name)) {
+                return NetworkFault.STALLED;
             }
         }
         return connectionFaults.getOrDefault(connection, fault);

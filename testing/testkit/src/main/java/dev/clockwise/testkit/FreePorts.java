@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Ports for tests that need a number before anything listens on it. {@link LocalPorts} reserves them across JVMs. */
+/**
+ * Provides ports for tests that need a port number before anything listens on it. {@link LocalPorts} reserves the ports
+ * across JVMs.
+ */
 public final class FreePorts {
 
     private FreePorts() {}

@@ -16,7 +16,7 @@ final class ListShrinker {
      * <p>Removes chunks of decreasing size, from half the list down to single elements, and repeats the single-element
      * pass until it removes nothing. Takes about n log n attempts if little can be removed.
      */
-    static <T> List<T> smallest(List<T> failing, Predicate<List<T>> fails) {
+    static <T> List<T> shrink(List<T> failing, Predicate<List<T>> fails) {
         List<T> smallest = failing;
         int attempts = 0;
         for (int chunkSize = Math.max(1, failing.size() / 2); chunkSize > 0; ) {

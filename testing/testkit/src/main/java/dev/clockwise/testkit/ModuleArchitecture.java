@@ -110,7 +110,10 @@ public abstract class ModuleArchitecture {
         }
     }
 
-    /** An executor silently cancels a periodic task that throws. */
+    /**
+     * Requires periodic tasks to use {@code BackgroundTasks}, because an executor silently cancels a periodic task that
+     * throws.
+     */
     @Test
     void periodicTasksAreScheduledThroughBackgroundTasks() {
         assertThat(classes.stream()

@@ -12,13 +12,13 @@ public final class NetworkFault {
     public static final NetworkFault REFUSING = new NetworkFault(Kind.REFUSING, 0, 0, new byte[0]);
 
     /** Accepts connections but reads from neither side. No data is lost; forwarding resumes when the fault ends. */
-    public static final NetworkFault DEAF = new NetworkFault(Kind.DEAF, 0, 0, new byte[0]);
+    public static final NetworkFault STALLED = new NetworkFault(Kind.STALLED, 0, 0, new byte[0]);
 
     /** Reads and discards requests, so no replies arrive. */
-    public static final NetworkFault SWALLOWING = new NetworkFault(Kind.SWALLOWING, 0, 0, new byte[0]);
+    public static final NetworkFault DROP_REQUESTS = new NetworkFault(Kind.DROP_REQUESTS, 0, 0, new byte[0]);
 
     /** Forwards requests but discards their replies. */
-    public static final NetworkFault MUTE = new NetworkFault(Kind.MUTE, 0, 0, new byte[0]);
+    public static final NetworkFault DROP_REPLIES = new NetworkFault(Kind.DROP_REPLIES, 0, 0, new byte[0]);
 
     /** Sends EOF to the client, then keeps forwarding requests and discards their replies. */
     public static final NetworkFault HALF_CLOSED = new NetworkFault(Kind.HALF_CLOSED, 0, 0, new byte[0]);
@@ -26,9 +26,9 @@ public final class NetworkFault {
     enum Kind {
         NONE,
         REFUSING,
-        DEAF,
-        SWALLOWING,
-        MUTE,
+        STALLED,
+        DROP_REQUESTS,
+        DROP_REPLIES,
         HALF_CLOSED,
         SLOW,
         RESET_AFTER,

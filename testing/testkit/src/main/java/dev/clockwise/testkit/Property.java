@@ -73,7 +73,7 @@ public final class Property {
                     Throwable other = runCatching(test, sublist);
                     return other != null && other.getClass() == failure.getClass();
                 };
-                List<T> smallest = ListShrinker.smallest(list, fails);
+                List<T> smallest = ListShrinker.shrink(list, fails);
                 throw new AssertionError(
                         "smallest failing list (" + smallest.size() + " of " + list.size() + " elements):"
                                 + formatElements(smallest),

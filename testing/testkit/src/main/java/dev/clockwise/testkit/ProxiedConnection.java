@@ -27,7 +27,7 @@ final class ProxiedConnection {
     /** The number of reply bytes that may still be forwarded under the current fault. */
     private long replyBudgetBytes;
 
-    private String greeting = "";
+    private String firstClientBytes = "";
     private boolean corrupted;
     private boolean halfClosed;
     private boolean garbageSent;
@@ -56,8 +56,8 @@ final class ProxiedConnection {
     }
 
     /** Returns the first bytes that the client sent, or an empty string if there are none yet. */
-    String greeting() {
-        return greeting;
+    String firstClientBytes() {
+        return firstClientBytes;
     }
 
     boolean isClosed() {
@@ -113,7 +113,7 @@ final class ProxiedConnection {
 
     private boolean isPaused(boolean isRequest) {
         return switch (fault.kind()) {
-            case DEAF -> true;
+            case STALLED -> true;
             case STALL_AFTER -> !isRequest && replyBudgetBytes == 0;
             default -> false;
         };
@@ -121,13 +121,13 @@ final class ProxiedConnection {
 
     private boolean shouldDiscard(boolean isRequest) {
         return switch (fault.kind()) {
-            case SWALLOWING -> true;
-            case MUTE, HALF_CLOSED -> !isRequest;
+            case DROP_REQUESTS -> true;
+            case DROP_REPLIES, HALF_CLOSED -> !isRequest;
             default -> false;
         };
     }
 
-    private boolean isCounted(boolean isRequest) {
+    private boolean countsAgainstBudget(boolean isRequest) {
         return !isRequest
                 && (fault.kind() == NetworkFault.Kind.RESET_AFTER || fault.kind() == NetworkFault.Kind.STALL_AFTER);
     }
@@ -139,12 +139,11 @@ final class ProxiedConnection {
                 forwardEof(direction, to);
                 return;
             }
-            if (isRequest && greeting.isEmpty()) {
-                greeting = StandardCharsets.ISO_8859_1
+            if (isRequest && firstClientBytes.isEmpty()) {
+                firstClientBytes = StandardCharsets.ISO_8859_1
                         .decode(direction.bytes.slice(0, direction.bytes.limit()))
                         .toString();
-                return; // Forward these bytes in the next iteration, because the proxy may select a fault based on
-                // them.
+                return; // Forward in the next iteration: these bytes may select a fault.
             }
             if (direction.dueNanos > nowNanos) {
                 return;
@@ -193,13 +192,13 @@ final class ProxiedConnection {
             return true;
         }
         int end = direction.bytes.limit();
-        if (isCounted(isRequest)) {
+        if (countsAgainstBudget(isRequest)) {
             direction.bytes.limit((int) Math.min(end, direction.bytes.position() + replyBudgetBytes));
         }
         int count = to.write(direction.bytes);
         boolean fullyWritten = !direction.bytes.hasRemaining();
         direction.bytes.limit(end);
-        if (isCounted(isRequest)) {
+        if (countsAgainstBudget(isRequest)) {
             replyBudgetBytes -= count;
             if (replyBudgetBytes == 0 && fault.kind() == NetworkFault.Kind.RESET_AFTER) {
                 close(true);

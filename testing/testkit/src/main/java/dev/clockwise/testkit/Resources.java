@@ -5,7 +5,10 @@ import java.util.Deque;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Closes the servers and clients of a test after it, in reverse order. Register it with {@code @RegisterExtension}. */
+/**
+ * Closes a test's servers and clients in reverse order when the test finishes. Register this class with
+ * {@code @RegisterExtension}.
+ */
 public final class Resources implements AfterEachCallback {
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();

@@ -32,13 +32,13 @@ public enum SavedForm {
     GZIP_OF_POWERSHELL;
 
     /** Encodes text with {@code \n} line endings in this form. */
-    public byte[] of(String text) {
+    public byte[] encode(String text) {
         return switch (this) {
             case CLEAN -> text.getBytes(UTF_8);
             case BOM -> ("\ufeff" + text).getBytes(UTF_8);
             case CRLF -> text.replace("\n", "\r\n").getBytes(UTF_8);
             case CR -> text.replace('\n', '\r').getBytes(UTF_8);
-            case BOM_AND_CRLF -> CRLF.of("\ufeff" + text);
+            case BOM_AND_CRLF -> CRLF.encode("\ufeff" + text);
             case POWERSHELL -> ("\ufeff" + text.replace("\n", "\r\n")).getBytes(UTF_16LE);
             case UTF_16BE_WITH_BOM -> ("\ufeff" + text).getBytes(UTF_16BE);
             case UTF_16LE_WITHOUT_BOM -> text.getBytes(UTF_16LE);
@@ -47,7 +47,7 @@ public enum SavedForm {
             case BLANK_LINES -> ("\n" + text.replace("\n", "\n\n")).getBytes(UTF_8);
             case NO_LAST_LINE_END -> text.replaceFirst("\n\\z", "").getBytes(UTF_8);
             case GZIP -> gzip(text.getBytes(UTF_8));
-            case GZIP_OF_POWERSHELL -> gzip(POWERSHELL.of(text));
+            case GZIP_OF_POWERSHELL -> gzip(POWERSHELL.encode(text));
         };
     }
 

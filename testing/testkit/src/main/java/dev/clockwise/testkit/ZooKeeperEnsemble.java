@@ -50,7 +50,7 @@ public final class ZooKeeperEnsemble implements Ensemble {
         ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(members);
         try {
             ensemble.cluster.start();
-            ensemble.leader();
+            ensemble.awaitLeader();
             return ensemble;
         } catch (Exception e) {
             ensemble.close();
@@ -79,7 +79,7 @@ public final class ZooKeeperEnsemble implements Ensemble {
     }
 
     @Override
-    public int leader() throws InterruptedException {
+    public int awaitLeader() throws InterruptedException {
         return LeaderProbe.awaitLeader(ports(), port -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout(2000);

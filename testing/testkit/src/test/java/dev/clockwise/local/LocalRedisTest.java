@@ -89,18 +89,19 @@ class LocalRedisTest {
         assertThatIOException()
                 .isThrownBy(() -> RedisBinary.unpack(resources))
                 .withMessageContainingAll("libssl", "install redis-server");
-        resources.addAll(RedisBinary.bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
+        resources.addAll(
+                RedisBinary.bundledResourcesFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
         assertThat(RedisBinary.unpack(resources).version()).startsWith("6.2.");
     }
 
     @Test
     void theArtifactHasEveryBinaryThatIsNamed() throws Exception {
         for (String platform : List.of("Linux amd64", "Linux aarch64", "Mac OS X x86_64", "Mac OS X aarch64")) {
-            assertThat(RedisBinary.bundledFor(platform))
+            assertThat(RedisBinary.bundledResourcesFor(platform))
                     .allMatch(name -> RedisBinary.class.getResource("/" + name) != null);
         }
         assertThatIOException()
-                .isThrownBy(() -> RedisBinary.bundledFor("Windows 11 amd64"))
+                .isThrownBy(() -> RedisBinary.bundledResourcesFor("Windows 11 amd64"))
                 .withMessageContaining("WSL");
     }
 }

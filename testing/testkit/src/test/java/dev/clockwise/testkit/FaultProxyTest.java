@@ -132,7 +132,7 @@ class FaultProxyTest {
             });
             assertThat(socket.getInputStream().readAllBytes()).isEqualTo(sent);
             assertThat(ask(other, "hello")).isEqualTo("hello");
-            assertThat(proxy.accepted()).isEqualTo(2);
+            assertThat(proxy.acceptedCount()).isEqualTo(2);
         }
     }
 
@@ -182,7 +182,7 @@ class FaultProxyTest {
     void pausedProxyLosesNoData() throws Exception {
         try (Socket before = connect()) {
             ask(before, "a");
-            proxy.setFault(NetworkFault.DEAF);
+            proxy.setFault(NetworkFault.STALLED);
             send(before, "b");
             try (Socket within = connect()) {
                 send(within, "c");
@@ -221,7 +221,7 @@ class FaultProxyTest {
         try (Socket quiet = connect();
                 Socket socket = connect()) {
             ask(quiet, "a");
-            proxy.setFault(NetworkFault.SWALLOWING);
+            proxy.setFault(NetworkFault.DROP_REQUESTS);
             send(socket, "b");
             assertSilent(socket);
             proxy.setFault(NetworkFault.NONE);
@@ -235,7 +235,7 @@ class FaultProxyTest {
     @Test
     void muteForwardsRequestsAndDropsReplies() throws Exception {
         try (Socket socket = connect()) {
-            proxy.setFault(NetworkFault.MUTE);
+            proxy.setFault(NetworkFault.DROP_REPLIES);
             send(socket, "abc");
             assertSilent(socket);
             assertThat(echoed).hasValue(3);
@@ -330,7 +330,7 @@ class FaultProxyTest {
             try (Socket next = connect()) {
                 assertThat(ask(next, "c")).isEqualTo("c");
             }
-            assertThat(proxy.accepted()).isEqualTo(3);
+            assertThat(proxy.acceptedCount()).isEqualTo(3);
         }
     }
 
@@ -339,7 +339,7 @@ class FaultProxyTest {
         proxy.close();
         proxy.close();
         assertThatIOException()
-                .isThrownBy(() -> proxy.setFault(NetworkFault.DEAF))
+                .isThrownBy(() -> proxy.setFault(NetworkFault.STALLED))
                 .withMessage("the proxy is closed");
         assertThatThrownBy(() -> NetworkFault.resetAfter(0))
                 .isInstanceOf(IllegalArgumentException.class)

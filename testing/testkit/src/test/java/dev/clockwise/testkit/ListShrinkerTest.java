@@ -14,14 +14,14 @@ class ListShrinkerTest {
 
     @Test
     void shrinksToEmptyListIfThatFails() {
-        assertThat(ListShrinker.smallest(NUMBERS, list -> true)).isEmpty();
-        assertThat(ListShrinker.smallest(List.of(), list -> true)).isEmpty();
+        assertThat(ListShrinker.shrink(NUMBERS, list -> true)).isEmpty();
+        assertThat(ListShrinker.shrink(List.of(), list -> true)).isEmpty();
     }
 
     @Test
     void keepsListIfEveryElementIsNeeded() {
         List<Integer> whole = NUMBERS.subList(0, 100);
-        assertThat(ListShrinker.smallest(whole, whole::equals)).isEqualTo(whole);
+        assertThat(ListShrinker.shrink(whole, whole::equals)).isEqualTo(whole);
     }
 
     @Test
@@ -29,7 +29,7 @@ class ListShrinkerTest {
         Property.check("the culprits are all that is left", 50, random -> {
             Set<Integer> culprits = new HashSet<>(
                     random.ints(1 + random.nextInt(5), 0, 300).boxed().toList());
-            assertThat(ListShrinker.smallest(NUMBERS, list -> new HashSet<>(list).containsAll(culprits)))
+            assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(culprits)))
                     .containsExactlyElementsOf(culprits.stream().sorted().toList());
         });
     }
@@ -38,7 +38,7 @@ class ListShrinkerTest {
     void resultIsMinimal() {
         Property.check("minimal by one", 50, random -> {
             List<Integer> numbers = random.ints(60, 0, 100).boxed().toList();
-            List<Integer> smallest = ListShrinker.smallest(numbers, ListShrinkerTest::reaches300);
+            List<Integer> smallest = ListShrinker.shrink(numbers, ListShrinkerTest::reaches300);
             for (int index = 0; index < smallest.size(); index++) {
                 List<Integer> smaller = new ArrayList<>(smallest);
                 smaller.remove(index);
@@ -51,7 +51,7 @@ class ListShrinkerTest {
     void attemptsAreBounded() {
         List<Integer> tried = new ArrayList<>();
         List<Integer> large = IntStream.range(0, 10_000).boxed().toList();
-        ListShrinker.smallest(large, list -> {
+        ListShrinker.shrink(large, list -> {
             tried.add(list.size());
             return false;
         });

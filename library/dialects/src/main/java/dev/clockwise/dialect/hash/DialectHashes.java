@@ -16,14 +16,14 @@ import java.util.List;
  */
 public final class DialectHashes {
 
-    /** Must be declared first, because each constant below registers itself here. */
+    /** All registered functions. Must be declared first, because each constant below adds itself to this list. */
     private static final List<HashFunction> ALL = new ArrayList<>(HashFunction.standard());
 
     /** FarmHash Fingerprint64 (Geoff Pike), as in Guava. */
     public static final HashFunction FARM_FINGERPRINT64 =
             registerNumeric("farm_fingerprint64", 64, Hashing.farmHashNa()::hashBytesToLong);
 
-    /** MurmurHash3 x86, 32 bits, seed 0xdeadbeef times the length: libmemcached's {@code murmur3}. */
+    /** MurmurHash3 x86, 32 bits, seed 0xdeadbeef times the length. Called {@code murmur3} in libmemcached. */
     public static final HashFunction MURMUR3_32_LENGTH_SEED =
             registerNumeric("murmur3_32_length_seed", 32, Murmur3::lengthSeed);
 
@@ -34,11 +34,11 @@ public final class DialectHashes {
     public static final HashFunction MURMUR3_31_LENGTH_PREFIX =
             registerNumeric("murmur3_31_length_prefix", 31, Murmur3::lengthPrefix);
 
-    /** MurmurHash3 x86, 32 bits, seed 0, over the low byte of each code point: pymemcache. */
+    /** MurmurHash3 x86, 32 bits, seed 0, over the low byte of each code point. Used by pymemcache. */
     public static final HashFunction MURMUR3_32_CODE_POINT_LOW_BYTES =
             registerNumeric("murmur3_32_code_point_low_bytes", 32, Murmur3::codePointLowBytes);
 
-    /** MurmurHash3 x86, 32 bits, seed 0xfff, over the low byte of each UTF-16 unit: node-hashring. */
+    /** MurmurHash3 x86, 32 bits, seed 0xfff, over the low byte of each UTF-16 unit. Used by node-hashring. */
     public static final HashFunction MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF =
             registerNumeric("murmur3_32_utf16_low_bytes_seed_fff", 32, Murmur3::utf16LowBytes);
 
@@ -61,27 +61,32 @@ public final class DialectHashes {
     public static final HashFunction MURMUR3_DRAFT_32_SIGNED =
             registerNumeric("murmur3_draft_32_signed", 32, Murmur3Draft::scalaBytes);
 
-    /** MurmurHash2, 32 bits, seed 0xdeadbeef times the length: libmemcached's and twemproxy's {@code murmur}. */
+    /** MurmurHash2, 32 bits, seed 0xdeadbeef times the length. Called {@code murmur} in libmemcached and twemproxy. */
     public static final HashFunction MURMUR2_32_LENGTH_SEED =
             registerNumeric("murmur2_32_length_seed", 32, Murmur2::lengthSeed);
 
-    /** The lower 31 bits of MurmurHash2, 32 bits, seed 0x9747b28c: Kafka's default partitioner. */
+    /** The lower 31 bits of MurmurHash2, 32 bits, seed 0x9747b28c. Used by Kafka's default partitioner. */
     public static final HashFunction MURMUR2_31_SEED_9747B28C =
             registerNumeric("murmur2_31_seed_9747b28c", 31, Murmur2::seed9747b28c);
 
-    /** MurmurHash64A, seed 0x1234abcd: ShardedJedis. */
+    /** MurmurHash64A, seed 0x1234abcd. Used by ShardedJedis. */
     public static final HashFunction MURMUR64A_SEED_1234ABCD =
             registerNumeric("murmur64a_seed_1234abcd", 64, Murmur2::seed1234abcd);
 
-    /** MurmurHash64A, seed 0xf9f198ef (4193360111): mcrouter's Ch3, and its endpoints in Rendezvous. */
+    /**
+     * MurmurHash64A, seed 0xf9f198ef (4193360111). Used by mcrouter to hash keys in Ch3 and server names in Rendezvous.
+     */
     public static final HashFunction MURMUR64A_SEED_F9F198EF =
             registerNumeric("murmur64a_seed_f9f198ef", 64, Murmur2::seedF9f198ef);
 
-    /** MurmurHash64A, seed 0xa205b064 (2718281828): mcrouter's keys in Rendezvous. */
+    /** MurmurHash64A, seed 0xa205b064 (2718281828). Used by mcrouter to hash keys in Rendezvous. */
     public static final HashFunction MURMUR64A_SEED_A205B064 =
             registerNumeric("murmur64a_seed_a205b064", 64, Murmur2::seedA205b064);
 
-    /** MurmurHash64A, seed 0xc70f6907: Envoy's MURMUR_HASH_2 and Redis keys, and GCC's {@code std::hash}. */
+    /**
+     * MurmurHash64A, seed 0xc70f6907, as in GCC's {@code std::hash}. Used by Envoy for MURMUR_HASH_2 and to hash Redis
+     * keys.
+     */
     public static final HashFunction MURMUR64A_SEED_C70F6907 =
             registerNumeric("murmur64a_seed_c70f6907", 64, Murmur2::seedC70f6907);
 
@@ -89,54 +94,54 @@ public final class DialectHashes {
     public static final HashFunction CRC16_UNMASKED =
             registerNumeric("crc16_unmasked", 32, HashVariants::crc16Unmasked);
 
-    /** CRC-32, avalanche: HAProxy. */
+    /** CRC-32 with avalanche mixing. Used by HAProxy. */
     public static final HashFunction CRC32_AVALANCHE =
             registerNumeric("crc32_avalanche", 32, HaproxyHash::crc32Avalanche);
 
     /**
-     * Bits 16 to 30 of CRC-32: libmemcached's {@code crc}, twemproxy's {@code crc32}, and many modulo clients of
-     * memcached.
+     * Bits 16 to 30 of CRC-32. Called {@code crc} in libmemcached and {@code crc32} in twemproxy, and used by many
+     * modulo-based memcached clients.
      */
     public static final HashFunction CRC15 = registerNumeric("crc15", 15, HashVariants::crc15);
 
-    /** FNV-1, 32 bits, signed: libmemcached and twemproxy. */
+    /** 32-bit FNV-1 over signed bytes. Used by libmemcached and twemproxy. */
     public static final HashFunction FNV1_32_SIGNED =
             registerNumeric("fnv1_32_signed", 32, HashVariants::fnv1x32Signed);
 
-    /** FNV-1, 32 bits, UTF-16: spymemcached and xmemcached. */
+    /** 32-bit FNV-1 over UTF-16 code units. Used by spymemcached and xmemcached. */
     public static final HashFunction FNV1_32_UTF16 = registerNumeric("fnv1_32_utf16", 32, Utf16Hash::fnv1x32);
 
-    /** FNV-1a, 32 bits, signed: libmemcached, twemproxy and PHP's memcache. */
+    /** 32-bit FNV-1a over signed bytes. Used by libmemcached, twemproxy and PHP's memcache. */
     public static final HashFunction FNV1A_32_SIGNED =
             registerNumeric("fnv1a_32_signed", 32, HashVariants::fnv1ax32Signed);
 
-    /** FNV-1a, 32 bits, UTF-16: spymemcached and xmemcached. */
+    /** 32-bit FNV-1a over UTF-16 code units. Used by spymemcached and xmemcached. */
     public static final HashFunction FNV1A_32_UTF16 = registerNumeric("fnv1a_32_utf16", 32, Utf16Hash::fnv1ax32);
 
-    /** The lower 32 bits of FNV-1, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1_64}. */
+    /** The lower 32 bits of 64-bit FNV-1 over signed bytes. Called {@code fnv1_64} in libmemcached and twemproxy. */
     public static final HashFunction FNV1_64_LOW32_SIGNED =
             registerNumeric("fnv1_64_low32_signed", 32, HashVariants::fnv1x64SignedLow32);
 
-    /** The lower 32 bits of FNV-1, 64 bits, UTF-16: spymemcached and xmemcached. */
+    /** The lower 32 bits of 64-bit FNV-1 over UTF-16 code units. Used by spymemcached and xmemcached. */
     public static final HashFunction FNV1_64_LOW32_UTF16 =
             registerNumeric("fnv1_64_low32_utf16", 32, Utf16Hash::fnv1x64Low32);
 
-    /** The lower 32 bits of FNV-1a, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1a_64}. */
+    /** The lower 32 bits of 64-bit FNV-1a over signed bytes. Called {@code fnv1a_64} in libmemcached and twemproxy. */
     public static final HashFunction FNV1A_64_LOW32_SIGNED =
             registerNumeric("fnv1a_64_low32_signed", 32, HashVariants::fnv1ax64SignedLow32);
 
-    /** The lower 32 bits of FNV-1a, 64 bits, UTF-16: spymemcached and xmemcached. */
+    /** The lower 32 bits of 64-bit FNV-1a over UTF-16 code units. Used by spymemcached and xmemcached. */
     public static final HashFunction FNV1A_64_LOW32_UTF16 =
             registerNumeric("fnv1a_64_low32_utf16", 32, Utf16Hash::fnv1ax64Low32);
 
-    /** Bob Jenkins's one-at-a-time, signed: the default of libmemcached. */
+    /** Bob Jenkins's one-at-a-time hash over signed bytes. The default hash of libmemcached. */
     public static final HashFunction ONE_AT_A_TIME = registerNumeric("one_at_a_time", 32, Jenkins::oneAtATime);
 
-    /** Bob Jenkins's one-at-a-time, over unsigned bytes: xmemcached. */
+    /** Bob Jenkins's one-at-a-time, over unsigned bytes. Used by xmemcached. */
     public static final HashFunction ONE_AT_A_TIME_UNSIGNED =
             registerNumeric("one_at_a_time_unsigned", 32, Jenkins::oneAtATimeUnsigned);
 
-    /** Bob Jenkins's lookup3 ({@code hashlittle}), seed 13: libmemcached's and twemproxy's {@code jenkins}. */
+    /** Bob Jenkins's lookup3 ({@code hashlittle}), seed 13. Called {@code jenkins} in libmemcached and twemproxy. */
     public static final HashFunction LOOKUP3_SEED_13 = registerNumeric("lookup3_seed_13", 32, Jenkins::lookup3Seed13);
 
     /**
@@ -145,25 +150,25 @@ public final class DialectHashes {
      */
     public static final HashFunction HSIEH = registerNumeric("hsieh", 32, Hsieh::hash);
 
-    /** The hash of sdbm, over unsigned bytes: HAProxy. */
+    /** The sdbm hash over unsigned bytes. Used by HAProxy. */
     public static final HashFunction SDBM = registerNumeric("sdbm", 32, HaproxyHash::sdbm);
 
-    /** The hash of sdbm, avalanche: the default of HAProxy's consistent hashing. */
+    /** The sdbm hash with avalanche mixing. The default hash of HAProxy's consistent hashing. */
     public static final HashFunction SDBM_AVALANCHE = registerNumeric("sdbm_avalanche", 32, HaproxyHash::sdbmAvalanche);
 
-    /** Daniel Bernstein's hash (multiplier 33, initial value 5381) over unsigned bytes: HAProxy. */
+    /** Daniel Bernstein's hash (multiplier 33, initial value 5381) over unsigned bytes. Used by HAProxy. */
     public static final HashFunction DJB2 = registerNumeric("djb2", 32, HaproxyHash::djb2);
 
-    /** Daniel Bernstein's hash, avalanche: HAProxy. */
+    /** Daniel Bernstein's hash with avalanche mixing. Used by HAProxy. */
     public static final HashFunction DJB2_AVALANCHE = registerNumeric("djb2_avalanche", 32, HaproxyHash::djb2Avalanche);
 
-    /** Willy Tarreau's wt6: HAProxy. */
+    /** Willy Tarreau's wt6. Used by HAProxy. */
     public static final HashFunction WT6 = registerNumeric("wt6", 32, HaproxyHash::wt6);
 
-    /** Willy Tarreau's wt6, avalanche: HAProxy. */
+    /** Willy Tarreau's wt6 with avalanche mixing. Used by HAProxy. */
     public static final HashFunction WT6_AVALANCHE = registerNumeric("wt6_avalanche", 32, HaproxyHash::wt6Avalanche);
 
-    /** Java's {@code String.hashCode} as an unsigned number: spymemcached's and xmemcached's NATIVE_HASH. */
+    /** Java's {@code String.hashCode} as an unsigned number. Called NATIVE_HASH in spymemcached and xmemcached. */
     public static final HashFunction JAVA_HASH_CODE = registerNumeric("java_hash_code", 32, Utf16Hash::javaHashCode);
 
     /**
@@ -180,16 +185,16 @@ public final class DialectHashes {
     public static final HashFunction JAVA_HASH_CODE_SPREAD =
             registerNumeric("java_hash_code_spread", 32, Utf16Hash::javaHashCodeSpread);
 
-    /** The hash of ELF object files, UTF-16: xmemcached. */
+    /** The hash of ELF object files over UTF-16 code units. Used by xmemcached. */
     public static final HashFunction ELF_UTF16 = registerNumeric("elf_utf16", 28, Utf16Hash::elf);
 
-    /** The lower 31 bits of Robert Sedgewick's hash, UTF-16: xmemcached. */
+    /** The lower 31 bits of Robert Sedgewick's hash over UTF-16 code units. Used by xmemcached. */
     public static final HashFunction RS_UTF16 = registerNumeric("rs_utf16", 31, Utf16Hash::rs);
 
-    /** The Lua 5.1 string hash over UTF-16, computed in 64 bits and truncated to 32: xmemcached. */
+    /** The Lua 5.1 string hash over UTF-16, computed in 64 bits and truncated to 32. Used by xmemcached. */
     public static final HashFunction LUA_UTF16 = registerNumeric("lua_utf16", 32, Utf16Hash::lua);
 
-    /** The old hash of MySQL, UTF-16: xmemcached. */
+    /** The old hash of MySQL over UTF-16 code units. Used by xmemcached. */
     public static final HashFunction MYSQL_UTF16 = registerNumeric("mysql_utf16", 32, Utf16Hash::mysql);
 
     /**

@@ -10,7 +10,7 @@ import java.util.Optional;
 final class BucketJumpFormat extends PlacementFormat<BucketJumpRule> {
 
     BucketJumpFormat() {
-        super("jump", BucketJumpRule.class, OptionReader.withPositionHash("type", "buckets"));
+        super("jump", BucketJumpRule.class, OptionReader.withKeyHashOptions("type", "buckets"));
     }
 
     @Override
@@ -22,7 +22,7 @@ final class BucketJumpFormat extends PlacementFormat<BucketJumpRule> {
     BucketJumpRule read(OptionReader options) {
         int buckets = (int) options.require("buckets").integer("buckets", 1, BucketJumpRule.MAX_BUCKETS);
         PositionHash keyHash = options.positionHash();
-        return options.check("space", () -> new BucketJumpRule(keyHash, buckets));
+        return options.wrapErrors("space", () -> new BucketJumpRule(keyHash, buckets));
     }
 
     @Override

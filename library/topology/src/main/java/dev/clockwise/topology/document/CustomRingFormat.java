@@ -34,7 +34,7 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     private static final List<String> POSITIONS = List.of("unsigned", SIGNED);
 
     /** The rules for converting weights to point counts, keyed by the value of the {@code count} option. */
-    private static final Map<String, PointCount> COUNTS = Stream.<PointCount>concat(
+    private static final Map<String, PointCount> POINT_COUNTS_BY_NAME = Stream.<PointCount>concat(
                     Arrays.stream(WeightCount.values()), Arrays.stream(RoundedPointCount.values()))
             .collect(Collectors.toMap(PointCount::toString, count -> count, (a, b) -> a, LinkedHashMap::new));
 
@@ -70,31 +70,32 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     @Override
     RingRule read(OptionReader options) {
         Space space = options.space();
-        RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabeled(options, space);
-        PositionHash keys = options.withTagPrefixes(readKeyHash(options, ring.keyHash()))
+        RingRule ring =
+                hasGivenPoints(options) ? readRingWithGivenPoints(options, space) : readRingWithLabels(options, space);
+        PositionHash keyHash = options.withTagPrefixes(readKeyHash(options, ring.keyHash()))
                 .withTag(options.tag())
                 .withPrefix(options.text("keyPrefix", ""));
         Value positions = options.find("positions");
         boolean signed =
                 positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
-        return ring.withKeyHash(options.check("positions", () -> keys.withSigned(signed)))
+        return ring.withKeyHash(options.wrapErrors("positions", () -> keyHash.withSigned(signed)))
                 .withMaxPoints(RingFormat.readMaxPoints(options))
                 .withBoundary(options.choice("boundary", Boundary.values(), Boundary.AT_OR_AFTER))
                 .withTie(options.choice("tie", Tie.values(), Tie.LOWEST_ID));
     }
 
-    private static RingRule readGiven(OptionReader options, Space space) {
+    private static RingRule readRingWithGivenPoints(OptionReader options, Space space) {
         rejectUnusedOptions(options);
         return readHash(options, space).withGivenPoints();
     }
 
-    private static RingRule readLabeled(OptionReader options, Space space) {
+    private static RingRule readRingWithLabels(OptionReader options, Space space) {
         options.require("hash");
         LabelTemplate label = readLabel(options);
         RingRule ring = readHash(options, space)
                 .withPoints(RingFormat.readPoints(options))
                 .withCount(readCount(options));
-        return options.check("points", () -> ring.withLabel(label));
+        return options.wrapErrors("points", () -> ring.withLabel(label));
     }
 
     /** Reads the {@code label} option: a single template or a list of alternatives. */
@@ -110,14 +111,15 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
             LabelTemplate parsed = alternative.place().check(() -> LabelTemplate.parse(template), "");
             templates.addAll(parsed.alternatives());
         }
-        return options.check("label", () -> LabelTemplate.firstOf(templates.toArray(String[]::new)));
+        return options.wrapErrors("label", () -> LabelTemplate.firstOf(templates.toArray(String[]::new)));
     }
 
     private static PointCount readCount(OptionReader options) {
         Value count = options.find("count");
         return count == null
                 ? WeightCount.PER_WEIGHT
-                : COUNTS.getOrDefault(count.word("count", List.copyOf(COUNTS.keySet())), WeightCount.PER_WEIGHT);
+                : POINT_COUNTS_BY_NAME.getOrDefault(
+                        count.word("count", List.copyOf(POINT_COUNTS_BY_NAME.keySet())), WeightCount.PER_WEIGHT);
     }
 
     private static boolean hasGivenPoints(OptionReader options) {
@@ -153,19 +155,19 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
 
     /** Creates a ring rule from the {@code hash}, {@code cut} and {@code pointsPerLabel} options. */
     private static RingRule readHash(OptionReader options, Space space) {
-        HashFunction function = options.function("hash", HashFunction.XXH3_64);
+        HashFunction function = options.hashFunction("hash", HashFunction.XXH3_64);
         DigestCut cut = options.cut("cut", function);
         int maxPointsPerLabel = (function.digestBytes() - cut.offset()) / cut.bytes();
         return RingRule.of(PositionHash.of(function, cut, space))
                 .withPointsPerLabel(options.integer("pointsPerLabel", 1, maxPointsPerLabel, 1));
     }
 
-    private static PositionHash readKeyHash(OptionReader options, PositionHash labels) {
+    private static PositionHash readKeyHash(OptionReader options, PositionHash labelHash) {
         if (!options.has("keyHash") && !options.has("keyCut")) {
-            return labels;
+            return labelHash;
         }
-        HashFunction function = options.function("keyHash", labels.function());
-        return PositionHash.of(function, options.cut("keyCut", function), labels.space());
+        HashFunction function = options.hashFunction("keyHash", labelHash.function());
+        return PositionHash.of(function, options.cut("keyCut", function), labelHash.space());
     }
 
     @Override
@@ -200,13 +202,13 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     }
 
     private static void writeHashes(RingRule ring, OptionWriter options) {
-        PositionHash points = ring.pointHash();
-        PositionHash keys = ring.keyHash();
-        options.hash("hash", "cut", points);
-        if (keys.function() != points.function()) {
-            options.hash("keyHash", "keyCut", keys);
-        } else if (!keys.cut().equals(points.cut())) {
-            options.cut("keyCut", keys.cut());
+        PositionHash pointHash = ring.pointHash();
+        PositionHash keyHash = ring.keyHash();
+        options.hash("hash", "cut", pointHash);
+        if (keyHash.function() != pointHash.function()) {
+            options.hash("keyHash", "keyCut", keyHash);
+        } else if (!keyHash.cut().equals(pointHash.cut())) {
+            options.cut("keyCut", keyHash.cut());
         }
     }
 }

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
  * spaces after commas.
  *
  * @param hash converts between tokens and ring positions
- * @param placement describes the placement that uses this field, for error messages
+ * @param placementDescription describes the placement that uses this field, for error messages
  */
-record DecimalTokenField(PositionHash hash, String placement) implements PointField {
+record DecimalTokenField(PositionHash hash, String placementDescription) implements PointField {
 
     private static final Pattern COMMA = Pattern.compile(", *");
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,39}");
@@ -45,11 +45,11 @@ record DecimalTokenField(PositionHash hash, String placement) implements PointFi
         Set<Position> seen = new HashSet<>();
         for (String token : COMMA.split(text, -1)) {
             if (!NUMBER.matcher(token).matches()) {
-                throw new IllegalArgumentException(
-                        label + " must be decimal numbers separated by commas, as in \"" + minToken() + ",0\" (was "
-                                + Formatting.quoted(token) + "): write them as the other system prints them");
+                throw new IllegalArgumentException(label + " must be decimal numbers separated by commas, as in \""
+                        + minToken() + ",0\" (was " + Formatting.quoted(token)
+                        + "): copy the tokens unchanged from the original system's output");
             }
-            Position point = position(label, token);
+            Position point = parseToken(label, token);
             if (!seen.add(point)) {
                 throw new IllegalArgumentException(
                         label + " must be distinct (" + token + " was given twice): remove one");
@@ -59,7 +59,7 @@ record DecimalTokenField(PositionHash hash, String placement) implements PointFi
         return points;
     }
 
-    private Position position(Object label, String token) {
+    private Position parseToken(Object label, String token) {
         BigInteger number = new BigInteger(token);
         BigInteger maxToken = hash.number(hash.space().last());
         if (number.compareTo(minToken()) < 0 || number.compareTo(maxToken) > 0) {

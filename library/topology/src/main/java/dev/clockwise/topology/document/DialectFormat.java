@@ -31,7 +31,7 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
     }
 
     @Override
-    String keyField() {
+    String typeField() {
         return FIELD;
     }
 
@@ -59,7 +59,7 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
                 chosen.put(parameter.name(), read(parameter, value));
             }
         }
-        return options.check(() -> dialect.blamed(chosen).orElse(FIELD), () -> dialect.rule(chosen));
+        return options.wrapErrors(() -> dialect.blamed(chosen).orElse(FIELD), () -> dialect.rule(chosen));
     }
 
     private static String read(Parameter parameter, Value value) {

@@ -35,12 +35,12 @@ public class DocumentException extends IllegalArgumentException {
     DocumentException(String document, int line, int column, String problem, @Nullable Throwable cause) {
         super(
                 Formatting.escape(document) + (line == 0 ? "" : ":" + line + ":" + column) + ": "
-                        + Formatting.message(problem, MAX_PROBLEM_LENGTH),
+                        + Formatting.abbreviateMessage(problem, MAX_PROBLEM_LENGTH),
                 cause);
         this.document = document;
         this.line = line;
         this.column = column;
-        this.problem = Formatting.message(problem, MAX_PROBLEM_LENGTH);
+        this.problem = Formatting.abbreviateMessage(problem, MAX_PROBLEM_LENGTH);
     }
 
     /** Returns the document name, as supplied by the caller. */

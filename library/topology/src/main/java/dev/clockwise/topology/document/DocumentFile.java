@@ -29,7 +29,7 @@ public final class DocumentFile {
         }
         try (InputStream in = Files.newInputStream(file)) {
             if (Files.isRegularFile(file) && Files.size(file) > TopologyDocument.MAX_BYTES) {
-                throw DocumentText.tooLong(name, Files.size(file));
+                throw DocumentText.tooLargeError(name, Files.size(file));
             }
             return read(in, name);
         } catch (IOException e) {
@@ -46,7 +46,7 @@ public final class DocumentFile {
         try {
             byte[] bytes = in.readNBytes(TopologyDocument.MAX_BYTES + 1);
             if (bytes.length > TopologyDocument.MAX_BYTES) {
-                throw DocumentText.tooLong(name, bytes.length);
+                throw DocumentText.tooLargeError(name, bytes.length);
             }
             return bytes;
         } catch (IOException e) {

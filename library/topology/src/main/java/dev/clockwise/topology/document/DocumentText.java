@@ -11,7 +11,7 @@ final class DocumentText {
 
     static String decode(byte[] bytes, String name) {
         if (bytes.length > TopologyDocument.MAX_BYTES) {
-            throw tooLong(name, bytes.length);
+            throw tooLargeError(name, bytes.length);
         }
         try {
             return TextDecoder.decode(bytes, TopologyDocument.MAX_BYTES);
@@ -20,7 +20,7 @@ final class DocumentText {
         }
     }
 
-    static DocumentException tooLong(String name, long length) {
+    static DocumentException tooLargeError(String name, long length) {
         return new DocumentException(
                 name,
                 "a document must be at most " + TopologyDocument.MAX_BYTES + " bytes (was " + length
@@ -58,7 +58,7 @@ final class DocumentText {
     /** Returns whether the text is free of unpaired surrogates. */
     static boolean isWellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i)) && !isPair(text, i)) {
+            if (Character.isSurrogate(text.charAt(i)) && !isInSurrogatePair(text, i)) {
                 return false;
             }
         }
@@ -68,13 +68,13 @@ final class DocumentText {
     private static boolean isText(String text, int index) {
         char c = text.charAt(index);
         if (Character.isSurrogate(c)) {
-            return isPair(text, index);
+            return isInSurrogatePair(text, index);
         }
         boolean whiteSpace = c == '\n' || c == '\r' || c == '\t';
         return whiteSpace || (!Unprintable.isControl(c) && c < '\ufffe');
     }
 
-    private static boolean isPair(String text, int index) {
+    private static boolean isInSurrogatePair(String text, int index) {
         int other = Character.isHighSurrogate(text.charAt(index)) ? index + 1 : index - 1;
         return other >= 0
                 && other < text.length()

@@ -26,19 +26,20 @@ final class JsonTokens implements Tokens {
             .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
 
-    private static final JsonFactory LENIENT = FACTORY.rebuild()
+    private static final JsonFactory LENIENT_FACTORY = FACTORY.rebuild()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
     /** The parts of the parser's messages that do not help a user. */
-    private static final Pattern JARGON = Pattern.compile(" \\((start marker at|for [A-Za-z]+ starting at) \\[.*]\\)"
-            + "| \\(not recognized as one since[^)]*\\)"
-            + "|: enable `[^`]*` to allow"
-            + "| \\(code [0-9]+\\)");
+    private static final Pattern MESSAGE_NOISE =
+            Pattern.compile(" \\((start marker at|for [A-Za-z]+ starting at) \\[.*]\\)"
+                    + "| \\(not recognized as one since[^)]*\\)"
+                    + "|: enable `[^`]*` to allow"
+                    + "| \\(code [0-9]+\\)");
 
     private static final Pattern LEADING_COMMENT = Pattern.compile("\\s*+/[/*]");
 
-    private static final Pattern AT_COMMENT = Pattern.compile("Unexpected character \\('[/#]'");
+    private static final Pattern COMMENT_ERROR = Pattern.compile("Unexpected character \\('[/#]'");
 
     private final String document;
     private final JsonParser parser;
@@ -47,7 +48,8 @@ final class JsonTokens implements Tokens {
     JsonTokens(String text, String document, DocumentKind kind) {
         this.document = document;
         this.kind = kind;
-        this.parser = (kind == DocumentKind.FOREIGN ? LENIENT : FACTORY).createParser(ObjectReadContext.empty(), text);
+        this.parser = (kind == DocumentKind.FOREIGN ? LENIENT_FACTORY : FACTORY)
+                .createParser(ObjectReadContext.empty(), text);
     }
 
     /** Returns whether the text starts with a C-style comment, which suggests that the document is meant to be JSON. */
@@ -62,13 +64,13 @@ final class JsonTokens implements Tokens {
             return token == null ? Token.of(Token.Kind.END, toLocation(parser.currentLocation())) : token(token);
         } catch (JacksonException e) {
             if (kind != DocumentKind.FOREIGN
-                    && AT_COMMENT.matcher(e.getOriginalMessage()).lookingAt()) {
+                    && COMMENT_ERROR.matcher(e.getOriginalMessage()).lookingAt()) {
                 throw toLocation(e.getLocation())
                         .error("JSON does not support comments: remove this comment, or write the document in YAML", e);
             }
             String detail = kind == DocumentKind.SETTINGS
                     ? ""
-                    : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");
+                    : ": " + MESSAGE_NOISE.matcher(e.getOriginalMessage()).replaceAll("");
             String hint =
                     kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
             throw toLocation(e.getLocation()).error("not valid JSON" + detail + ": fix the syntax" + hint, e);

@@ -11,7 +11,7 @@ final class KeyHashFormat<R extends PlacementRule> extends PlacementFormat<R> {
 
     KeyHashFormat(
             String type, Class<R> ruleClass, Function<PositionHash, R> factory, Function<R, PositionHash> keyHash) {
-        super(type, ruleClass, OptionReader.withPositionHash("type"));
+        super(type, ruleClass, OptionReader.withKeyHashOptions("type"));
         this.factory = factory;
         this.keyHash = keyHash;
     }
@@ -19,7 +19,7 @@ final class KeyHashFormat<R extends PlacementRule> extends PlacementFormat<R> {
     @Override
     R read(OptionReader options) {
         PositionHash hash = options.positionHash();
-        return options.check("space", () -> factory.apply(hash));
+        return options.wrapErrors("space", () -> factory.apply(hash));
     }
 
     @Override

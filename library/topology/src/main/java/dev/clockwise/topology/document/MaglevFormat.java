@@ -7,14 +7,14 @@ import dev.clockwise.placement.MaglevRule;
 final class MaglevFormat extends PlacementFormat<MaglevRule> {
 
     MaglevFormat() {
-        super("maglev", MaglevRule.class, OptionReader.withPositionHash("type", "table"));
+        super("maglev", MaglevRule.class, OptionReader.withKeyHashOptions("type", "table"));
     }
 
     @Override
     MaglevRule read(OptionReader options) {
         PositionHash hash = options.positionHash();
         int table = options.integer("table", 2, MaglevRule.MAX_TABLE, MaglevRule.DEFAULT_TABLE);
-        return options.check("table", () -> new MaglevRule(hash, table));
+        return options.wrapErrors("table", () -> new MaglevRule(hash, table));
     }
 
     @Override

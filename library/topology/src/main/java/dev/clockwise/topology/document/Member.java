@@ -38,7 +38,10 @@ public record Member(String id, String incarnation, State state, long since, Mis
     public enum Missing {
         /** The node is in sync. */
         NOTHING,
-        /** Only the keys in the hints, the primaries' record of the writes that the node missed. */
+        /**
+         * Only the keys listed in the hints. Hints are the records that primaries keep of the writes that the node
+         * missed.
+         */
         HINTED,
         /** The node has stale data, and any key may have changed. */
         UNKNOWN,

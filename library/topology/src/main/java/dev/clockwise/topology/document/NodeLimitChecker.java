@@ -7,7 +7,8 @@ package dev.clockwise.topology.document;
 final class NodeLimitChecker {
 
     /**
-     * A shorter document cannot exceed a limit, because a node takes at least six characters and a point at least two.
+     * The minimum length of a document that needs checking. A shorter one cannot exceed a limit, because a node takes
+     * at least six characters and a point at least two.
      */
     static final int MIN_CHECKED_LENGTH = Math.min(6 * TopologyDocument.MAX_NODES, 2 * TopologyDocument.MAX_POINTS);
 
@@ -26,8 +27,8 @@ final class NodeLimitChecker {
         }
     }
 
-    static DocumentException tooManyPoints(Place place) {
-        return place.error("a topology may list at most " + TopologyDocument.MAX_POINTS
+    static DocumentException tooManyPoints(Place location) {
+        return location.error("a topology may list at most " + TopologyDocument.MAX_POINTS
                 + " points in total (exceeded here): list fewer");
     }
 
@@ -51,15 +52,15 @@ final class NodeLimitChecker {
 
     private boolean countValue(Token first, boolean isNodeList) {
         int depth = 0;
-        Place listLocation = first.place();
+        Place listLocation = first.location();
         for (Token token = first; depth <= ValueReader.MAX_DEPTH + 1; token = tokens.next()) {
             Token.Kind kind = token.kind();
             if (kind == Token.Kind.MAPPING_END || kind == Token.Kind.SEQUENCE_END) {
                 depth--;
             } else {
-                listLocation = depth == 2 ? token.place() : listLocation;
+                listLocation = depth == 2 ? token.location() : listLocation;
                 if (isNodeList && depth == 1 && ++nodeCount > TopologyDocument.MAX_NODES) {
-                    throw token.place()
+                    throw token.location()
                             .error("a topology may have at most " + TopologyDocument.MAX_NODES
                                     + " nodes (exceeded here): split it into several topologies");
                 }

@@ -27,13 +27,13 @@ final class OptionReader {
 
     /** Creates a reader, rejecting any option that the format does not support. */
     OptionReader(PlacementFormat<?> format, Mapping options) {
-        this.description = "a placement of " + format.keyField() + " " + format.type();
+        this.description = "a placement of " + format.typeField() + " " + format.type();
         this.options = options;
         options.allow(description, format.options());
     }
 
     /** Returns the given option names followed by the key hash options. */
-    static List<String> withPositionHash(String... names) {
+    static List<String> withKeyHashOptions(String... names) {
         return Stream.concat(Arrays.stream(names), KEY_HASH_OPTIONS.stream()).toList();
     }
 
@@ -51,12 +51,12 @@ final class OptionReader {
     }
 
     /** Runs an action, reporting an {@link IllegalArgumentException} as an error at the named option. */
-    <T> T check(String name, Supplier<T> action) {
+    <T> T wrapErrors(String name, Supplier<T> action) {
         return options.placeOf(name).check(action, "");
     }
 
-    /** Like {@link #check(String, Supplier)}, but determines the offending option only on failure. */
-    <T> T check(Supplier<String> optionName, Supplier<T> action) {
+    /** Like {@link #wrapErrors(String, Supplier)}, but determines the offending option only on failure. */
+    <T> T wrapErrors(Supplier<String> optionName, Supplier<T> action) {
         try {
             return action.get();
         } catch (IllegalArgumentException e) {
@@ -78,7 +78,7 @@ final class OptionReader {
     }
 
     int integer(String name, int min, int max, int defaultValue) {
-        return number(options, name, name, min, max, defaultValue);
+        return readInteger(options, name, name, min, max, defaultValue);
     }
 
     /** Reads an option that must match the {@code toString()} of one of the constants. */
@@ -87,16 +87,17 @@ final class OptionReader {
         if (value == null) {
             return defaultValue;
         }
-        String word = value.word(name, Arrays.stream(constants).map(E::toString).toList());
+        String selected =
+                value.word(name, Arrays.stream(constants).map(E::toString).toList());
         return Arrays.stream(constants)
-                .filter(constant -> constant.toString().equals(word))
+                .filter(constant -> constant.toString().equals(selected))
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Reads the key hash options, defaulting to {@link PositionHash#NATIVE}. */
     PositionHash positionHash() {
-        HashFunction function = function("hash", HashFunction.XXH3_64);
+        HashFunction function = hashFunction("hash", HashFunction.XXH3_64);
         return withTagPrefixes(
                 PositionHash.of(function, cut("cut", function), space()).withTag(tag()));
     }
@@ -110,7 +111,7 @@ final class OptionReader {
         List<String> prefixes = value.sequence("tagPrefixes").items().stream()
                 .map(item -> item.text("a tag prefix"))
                 .toList();
-        return check("tagPrefixes", () -> hash.withTagPrefixes(prefixes));
+        return wrapErrors("tagPrefixes", () -> hash.withTagPrefixes(prefixes));
     }
 
     /** Reads the {@code tag} option, or returns null if it is absent. */
@@ -124,7 +125,7 @@ final class OptionReader {
         return value.place().check(() -> HashTag.parse(text), "");
     }
 
-    HashFunction function(String name, HashFunction defaultValue) {
+    HashFunction hashFunction(String name, HashFunction defaultValue) {
         return options.find(name) == null
                 ? defaultValue // avoids loading the dialect hash classes
                 : choice(name, DialectHashes.all().toArray(HashFunction[]::new), defaultValue);
@@ -141,9 +142,9 @@ final class OptionReader {
         }
         Mapping fields = value.mapping(name);
         fields.allow("a cut", CUT_FIELDS);
-        int digest = function.digestBytes();
-        int offset = number(fields, "offset", "offset of " + name, 0, digest - 1, 0);
-        int bytes = number(fields, "bytes", "bytes of " + name, 1, digest - offset, digest - offset);
+        int digestBytes = function.digestBytes();
+        int offset = readInteger(fields, "offset", "offset of " + name, 0, digestBytes - 1, 0);
+        int bytes = readInteger(fields, "bytes", "bytes of " + name, 1, digestBytes - offset, digestBytes - offset);
         Value order = fields.find("order");
         DigestCut cut = new DigestCut(offset, bytes, DigestCut.Order.BIG);
         boolean isLittleEndian = order != null
@@ -166,7 +167,7 @@ final class OptionReader {
         return value.place().check(() -> Space.parse(text), ": write it as 2^32 or 100");
     }
 
-    private static int number(Mapping fields, String name, String label, int min, int max, int defaultValue) {
+    private static int readInteger(Mapping fields, String name, String label, int min, int max, int defaultValue) {
         Value value = fields.find(name);
         return value == null ? defaultValue : (int) value.integer(label, min, max);
     }

@@ -6,12 +6,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A failover that may have left some preference lists without an in-sync node. The keys of such a list are unavailable,
- * whatever state its nodes reach later, until one of those nodes is marked as in sync in this record. Immutable.
+ * A failover that may have left some preference lists (the nodes that store a key) without an in-sync node. The keys of
+ * such a list stay unavailable until this record marks one of its nodes as in sync, regardless of the nodes' current
+ * states. Immutable.
  *
- * @param since the version that published the failover
- * @param members all nodes that were not in sync in that version, with the incarnations that they had. Those that failed in
- *     that version are the <em>last holders</em>: they have every acknowledged write of the affected keys
+ * @param since the topology version that published the failover
+ * @param members all nodes that were not in sync in that version, each with the incarnation (data set id) that it had
+ *     then. The nodes that failed in that version are the <em>last holders</em>: they have every acknowledged write of
+ *     the affected keys
  */
 public record Outage(long since, List<Member> members) {
     /** Sorts the members by id. */

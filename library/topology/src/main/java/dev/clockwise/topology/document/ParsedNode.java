@@ -36,7 +36,7 @@ record ParsedNode(
         for (String name : node.attributes().keySet()) {
             if (!rule.attributes().contains(name)) {
                 throw fields.placeOf(name)
-                        .error(describe() + " must not have " + name + ", which a placement of " + placement.keyField()
+                        .error(describe() + " must not have " + name + ", which a placement of " + placement.typeField()
                                 + " " + placement.type() + " does not use (has "
                                 + Formatting.quoted(String.valueOf(node.attribute(name))) + "): remove it");
             }
@@ -48,7 +48,7 @@ record ParsedNode(
         if (pointField != null) {
             throw pointsLocation.error(
                     describe() + " must not have " + pointField.name() + ", because this placement generates them (has "
-                            + node.points().size() + "): remove them, or use " + pointField.placement());
+                            + node.points().size() + "): remove them, or use " + pointField.placementDescription());
         }
     }
 
@@ -58,7 +58,7 @@ record ParsedNode(
             throw pointsLocation.error(
                     describe() + " must not have " + pointField.name() + ", because this placement uses "
                             + expectedField.name() + " (has " + node.points().size() + "): write them as "
-                            + expectedField.name() + ", or use " + pointField.placement());
+                            + expectedField.name() + ", or use " + pointField.placementDescription());
         }
         if (expectedField.isRequired() && node.isActive() && node.points().isEmpty()) {
             throw fields.place()

@@ -22,7 +22,7 @@ abstract class PlacementFormat<R extends PlacementRule> {
     }
 
     /** Returns the name of the field that selects this format. */
-    String keyField() {
+    String typeField() {
         return "type";
     }
 

@@ -118,7 +118,7 @@ final class PlacementFormats {
 
     private static <R extends PlacementRule> MappingWriter write(
             PlacementFormat<R> placement, PlacementRule rule, DocumentFormat format) {
-        MappingWriter options = new MappingWriter(format).text(placement.keyField(), placement.type());
+        MappingWriter options = new MappingWriter(format).text(placement.typeField(), placement.type());
         placement.write(placement.ruleClass().cast(rule), new OptionWriter(format, options));
         return options;
     }

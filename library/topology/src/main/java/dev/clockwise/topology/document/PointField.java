@@ -15,7 +15,7 @@ interface PointField {
     String name();
 
     /** Describes the placement that uses this field, for error messages. */
-    String placement();
+    String placementDescription();
 
     /** Returns the maximum number of points per node. */
     default int maxPoints() {

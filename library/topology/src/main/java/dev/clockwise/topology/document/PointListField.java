@@ -10,9 +10,9 @@ import java.util.Set;
 /**
  * A node field that lists ring positions as integers.
  *
- * @param placement describes the placement that uses this field, for error messages
+ * @param placementDescription describes the placement that uses this field, for error messages
  */
-record PointListField(String name, String placement) implements PointField {
+record PointListField(String name, String placementDescription) implements PointField {
 
     static final PointListField POINTS =
             new PointListField("points", "a placement of type range, or a custom-ring with points: given");

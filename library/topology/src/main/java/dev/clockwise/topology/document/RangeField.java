@@ -6,9 +6,9 @@ import java.util.List;
 /**
  * A node field that lists slot or bucket numbers as {@link Ranges}. A node may own none.
  *
- * @param placement describes the placement that uses this field, for error messages
+ * @param placementDescription describes the placement that uses this field, for error messages
  */
-record RangeField(String name, String placement) implements PointField {
+record RangeField(String name, String placementDescription) implements PointField {
 
     static final RangeField SLOTS = new RangeField("slots", "a placement of type slot-table");
     static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump with the option buckets");

@@ -58,7 +58,10 @@ public record Replication(
         return members.stream().filter(member -> !member.isInSync()).toList();
     }
 
-    /** Returns the number of arbitrary members that can be out of sync while every key keeps an in-sync copy. */
+    /**
+     * Returns the maximum number of members that can be out of sync while every key is still guaranteed an in-sync
+     * copy.
+     */
     public int tolerated() {
         return Math.min(replicas, members.size()) - 1;
     }
@@ -83,11 +86,12 @@ public record Replication(
      * zones first.
      */
     public int maxCopiesOn(Topology topology, List<Member> subset) {
-        long inRepeatedZones = Math.max(0, tolerated() + 1 - countZones(topology, members));
-        return (int) Math.min(Math.min(subset.size(), tolerated() + 1), countZones(topology, subset) + inRepeatedZones);
+        long copiesInRepeatedZones = Math.max(0, tolerated() + 1 - countZones(topology, members));
+        return (int) Math.min(
+                Math.min(subset.size(), tolerated() + 1), countZones(topology, subset) + copiesInRepeatedZones);
     }
 
-    /** A node without a zone counts as a zone of its own. */
+    /** Counts the distinct zones of the given members. A node without a zone counts as a zone of its own. */
     private static long countZones(Topology topology, List<Member> subset) {
         return subset.stream()
                 .map(member -> topology.node(member.id())
@@ -99,13 +103,13 @@ public record Replication(
     }
 
     /** Returns the outage that makes the keys of a preference list unavailable, if there is one. */
-    public Optional<Outage> outageOf(List<String> holderIds) {
+    public Optional<Outage> outageOf(List<String> nodeIds) {
         long restoredAt = 0;
         for (Outage outage : outages) {
             List<Member> entries =
-                    holderIds.stream().flatMap(id -> outage.member(id).stream()).toList();
+                    nodeIds.stream().flatMap(id -> outage.member(id).stream()).toList();
             // Skip outages that started while these keys were already unavailable.
-            if (outage.since() > restoredAt && entries.size() == holderIds.size()) {
+            if (outage.since() > restoredAt && entries.size() == nodeIds.size()) {
                 OptionalLong restored = entries.stream()
                         .filter(Member::isInSync)
                         .mapToLong(Member::since)
@@ -121,12 +125,12 @@ public record Replication(
 
     /** Returns a copy in which the member with the same id is replaced. */
     public Replication with(Member changed) {
-        return map(member -> member.id().equals(changed.id()) ? changed : member);
+        return mapMembers(member -> member.id().equals(changed.id()) ? changed : member);
     }
 
     /** Returns a copy with {@code change} applied to every member that is not in sync. */
     public Replication withNotInSync(UnaryOperator<Member> change) {
-        return map(member -> member.isInSync() ? member : change.apply(member));
+        return mapMembers(member -> member.isInSync() ? member : change.apply(member));
     }
 
     /**
@@ -139,7 +143,7 @@ public record Replication(
         }
         Member.Missing missing =
                 notInSync().isEmpty() && outages.isEmpty() ? Member.Missing.HINTED : Member.Missing.UNKNOWN;
-        return map(Member::withoutHints)
+        return mapMembers(Member::withoutHints)
                 .with(new Member(failed.id(), failed.incarnation(), Member.State.OUT_OF_SYNC, version, missing));
     }
 
@@ -163,14 +167,14 @@ public record Replication(
     /**
      * Returns a copy that records a restart or flush of a member that is not in sync.
      *
-     * @param incarnation the server's new incarnation
-     * @param loaded the incarnation of the data that the server loaded from disk; empty if it loaded none
+     * @param incarnation the server's new incarnation (the id of its data set)
+     * @param loadedIncarnation the incarnation of the data that the server loaded from disk; empty if it loaded none
      */
-    public Replication withRestarted(String id, String incarnation, String loaded) {
+    public Replication withRestarted(String id, String incarnation, String loadedIncarnation) {
         Member before = member(id).orElseThrow();
         // A server that came back empty may since have saved and reloaded that empty data set.
-        Predicate<Member> isEmpty = entry ->
-                loaded.isEmpty() || (entry.missing() == Member.Missing.ALL && loaded.equals(before.incarnation()));
+        Predicate<Member> isEmpty = entry -> loadedIncarnation.isEmpty()
+                || (entry.missing() == Member.Missing.ALL && loadedIncarnation.equals(before.incarnation()));
         UnaryOperator<Member> update = entry -> entry.id().equals(id) && !entry.isInSync()
                 ? entry.withIncarnation(entry.incarnation(), isEmpty.test(entry))
                 : entry;
@@ -182,7 +186,8 @@ public record Replication(
      * Returns a copy that records a completed resync: joining members become in sync, and restored keys become
      * available.
      *
-     * @param lossAccepted whether the resync also resolved the keys whose last holders are down or have lost their data
+     * @param lossAccepted whether the resync also resolved the keys whose last in-sync nodes are down or have lost
+     *     their data
      */
     public Replication withPromoted(Topology topology, long version, boolean lossAccepted) {
         Replication promoted = withNotInSync(
@@ -206,10 +211,10 @@ public record Replication(
         Deque<Outage> kept = new ArrayDeque<>();
         for (int i = all.size() - 1; i >= 0; i--) {
             Outage outage = all.get(i);
-            boolean open = outage.members().stream().anyMatch(outage::isLastHolder)
+            boolean affectsKeys = outage.members().stream().anyMatch(outage::isLastHolder)
                     && mayHoldAllCopies(topology, outage.unresolved());
             Outage later = kept.peekFirst();
-            if (open
+            if (affectsKeys
                     || (later != null
                             && outage.members().stream().anyMatch(member -> member.since() > later.since()))) {
                 kept.addFirst(outage);
@@ -224,13 +229,13 @@ public record Replication(
 
     /** Returns a copy for a move to the given members. Running resyncs are canceled and hints are invalidated. */
     public Replication movingTo(List<Member> nextMembers) {
-        UnaryOperator<Member> paused =
+        UnaryOperator<Member> cancelResync =
                 member -> member.isInSync() ? member : member.withoutHints().withState(Member.State.OUT_OF_SYNC);
         return new Replication(
                 placement,
                 replicas,
-                map(paused).members,
-                nextMembers.stream().map(paused).toList(),
+                mapMembers(cancelResync).members,
+                nextMembers.stream().map(cancelResync).toList(),
                 outages);
     }
 
@@ -249,7 +254,7 @@ public record Replication(
         return of(after, after.replicas(), switched).withoutMove();
     }
 
-    private Replication map(UnaryOperator<Member> change) {
+    private Replication mapMembers(UnaryOperator<Member> change) {
         return new Replication(placement, replicas, members.stream().map(change).toList(), next, outages);
     }
 

@@ -33,7 +33,10 @@ final class ReplicationFormat {
                 outages == null ? List.of() : readOutages(outages));
     }
 
-    /** Reads the flat outage list, in which each entry is a member tagged with the version of its outage. */
+    /**
+     * Reads the outages (failovers that may have left keys without an in-sync copy). They are stored as one flat list
+     * of members, each tagged with the version of its outage.
+     */
     private static List<Outage> readOutages(Value list) {
         Map<Long, List<Member>> byVersion = new TreeMap<>();
         for (Value item : list.sequence("outages").items()) {
@@ -81,22 +84,22 @@ final class ReplicationFormat {
         return constants[names.indexOf(value.word(name, names))];
     }
 
-    /** Serializes the section with one member per line. */
-    static String write(Replication section, DocumentFormat format) {
+    /** Serializes the replication state with one member per line. */
+    static String write(Replication replication, DocumentFormat format) {
         MappingWriter fields = new MappingWriter(format)
-                .quotedText("placement", section.placement())
-                .number("replicas", section.replicas())
-                .raw("members", write(section.members(), format));
-        if (!section.next().isEmpty()) {
-            fields.raw("next", write(section.next(), format));
+                .quotedText("placement", replication.placement())
+                .number("replicas", replication.replicas())
+                .raw("members", write(replication.members(), format));
+        if (!replication.next().isEmpty()) {
+            fields.raw("next", write(replication.next(), format));
         }
         // Release 1.0 rejects this field. That is intended: it would otherwise serve keys that an outage makes
         // unavailable.
-        if (!section.outages().isEmpty()) {
+        if (!replication.outages().isEmpty()) {
             fields.raw(
                     "outages",
-                    sequence(
-                            section.outages().stream()
+                    formatList(
+                            replication.outages().stream()
                                     .flatMap(outage -> write(outage, format))
                                     .toList(),
                             format));
@@ -112,14 +115,14 @@ final class ReplicationFormat {
     }
 
     private static String write(List<Member> members, DocumentFormat format) {
-        return sequence(
+        return formatList(
                 members.stream()
                         .map(member -> write(member, new MappingWriter(format)))
                         .toList(),
                 format);
     }
 
-    private static String sequence(List<String> lines, DocumentFormat format) {
+    private static String formatList(List<String> lines, DocumentFormat format) {
         if (lines.isEmpty()) {
             return "[]";
         }

@@ -108,14 +108,16 @@ public record Revision(
      * Returns the next revision, in state {@code PLAIN}, with the given member states. This aborts any move in
      * progress.
      */
-    public Revision thenMembers(Replication section) {
-        return then(topology).withReplication(section.withoutMove());
+    public Revision thenMembers(Replication replicationState) {
+        return then(topology).withReplication(replicationState.withoutMove());
     }
 
     /** Returns the revision that completes the cutover from this {@code HOLDING} revision to the next topology. */
     public Revision thenSwitched() {
         Topology after = next.orElseThrow();
-        return then(after).withReplication(replication.flatMap(section -> section.switchedTo(after, nextVersion())));
+        return then(after)
+                .withReplication(
+                        replication.flatMap(replicationState -> replicationState.switchedTo(after, nextVersion())));
     }
 
     /** Returns the next revision, which starts copying keys to their owners in {@code target}. */
@@ -191,7 +193,9 @@ public record Revision(
 
     /** Returns whether the replication section is absent or matches the topology. */
     public boolean replicationFits() {
-        return replication.map(section -> section.describes(topology, next)).orElse(true);
+        return replication
+                .map(replicationState -> replicationState.describes(topology, next))
+                .orElse(true);
     }
 
     /**

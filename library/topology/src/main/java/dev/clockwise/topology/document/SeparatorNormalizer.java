@@ -100,7 +100,7 @@ final class SeparatorNormalizer {
             return text;
         }
         StringBuilder result = new StringBuilder(text);
-        positions.stream().forEach(place -> result.setCharAt(place, replacement));
+        positions.stream().forEach(index -> result.setCharAt(index, replacement));
         return result.toString();
     }
 

@@ -44,7 +44,7 @@ public final class SettingsDocument {
         String remedy = ": start it with clockwise: " + TopologyReader.VERSION;
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
-            throw root.place().error(kind + " must not be empty" + remedy);
+            throw root.location().error(kind + " must not be empty" + remedy);
         }
         Value value = values.read(root);
         if (!(value instanceof Mapping mapping)) {

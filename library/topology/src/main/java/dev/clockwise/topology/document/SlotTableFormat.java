@@ -27,12 +27,12 @@ final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
     SlotTableRule read(OptionReader options) {
         PositionHash cluster = PositionHash.REDIS_CLUSTER;
         int slots = options.integer("slots", 1, SlotTableRule.MAX_SLOTS, SlotTableRule.REDIS_CLUSTER.slots());
-        HashFunction function = options.function("hash", cluster.function());
+        HashFunction function = options.hashFunction("hash", cluster.function());
         DigestCut cut = options.cut("cut", function);
         boolean useClusterTag = !options.has("hash") && !options.has("tag");
         PositionHash keyHash = options.withTagPrefixes(PositionHash.of(function, cut, Space.modulus(slots)))
                 .withTag(useClusterTag ? cluster.tag() : options.tag());
-        return options.check("slots", () -> new SlotTableRule(keyHash));
+        return options.wrapErrors("slots", () -> new SlotTableRule(keyHash));
     }
 
     @Override

@@ -8,20 +8,20 @@ import java.math.BigDecimal;
 final class SlotsFormat extends PlacementFormat<SlotsRule> {
 
     SlotsFormat() {
-        super("slots", SlotsRule.class, OptionReader.withPositionHash("type", "bits", "capacity"));
+        super("slots", SlotsRule.class, OptionReader.withKeyHashOptions("type", "bits", "capacity"));
     }
 
     @Override
     SlotsRule read(OptionReader options) {
         PositionHash hash = options.positionHash();
         int bits = options.integer("bits", 1, SlotsRule.MAX_BITS, SlotsRule.NATIVE.bits());
-        SlotsRule rule = options.check("space", () -> SlotsRule.of(hash, bits));
+        SlotsRule rule = options.wrapErrors("space", () -> SlotsRule.of(hash, bits));
         Value value = options.find("capacity");
         if (value == null) {
             return rule;
         }
         BigDecimal capacity = options.decimal("capacity", value);
-        return options.check("capacity", () -> rule.withCapacity(capacity));
+        return options.wrapErrors("capacity", () -> rule.withCapacity(capacity));
     }
 
     @Override

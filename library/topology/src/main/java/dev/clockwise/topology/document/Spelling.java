@@ -14,11 +14,12 @@ public final class Spelling {
     private Spelling() {}
 
     /** Rejects an unknown field and suggests the closest known one. */
-    static void requireKnown(Place place, String owner, String name, List<String> known) {
+    static void requireKnown(Place location, String mappingDescription, String name, List<String> known) {
         if (!known.contains(name)) {
             String suggestion = nearest(name, known);
-            throw place.error("unknown field " + Formatting.quoted(name) + " in " + owner + ", whose fields are "
-                    + String.join(", ", known) + (suggestion == null ? ": remove it" : ": write " + suggestion));
+            throw location.error("unknown field " + Formatting.quoted(name) + " in " + mappingDescription
+                    + ", whose fields are " + String.join(", ", known)
+                    + (suggestion == null ? ": remove it" : ": write " + suggestion));
         }
     }
 

@@ -6,7 +6,7 @@ package dev.clockwise.topology.document;
  * @param text the unescaped text of a scalar; empty for other kinds
  * @param quoted whether a scalar was quoted
  */
-record Token(Kind kind, String text, boolean quoted, Place place) {
+record Token(Kind kind, String text, boolean quoted, Place location) {
 
     enum Kind {
         MAPPING("a mapping"),
@@ -28,11 +28,11 @@ record Token(Kind kind, String text, boolean quoted, Place place) {
         }
     }
 
-    static Token of(Kind kind, Place place) {
-        return new Token(kind, "", false, place);
+    static Token of(Kind kind, Place location) {
+        return new Token(kind, "", false, location);
     }
 
-    static Token scalar(String text, boolean quoted, Place place) {
-        return new Token(Kind.SCALAR, text, quoted, place);
+    static Token scalar(String text, boolean quoted, Place location) {
+        return new Token(Kind.SCALAR, text, quoted, location);
     }
 }

@@ -12,9 +12,9 @@ import java.util.List;
  * A node field that lists 64-bit ring positions as base64 (RFC 4648, section 4) of concatenated 8-byte big-endian
  * values. Written in ascending order without padding; accepted in any order, with or without padding.
  *
- * @param placement describes the placement that uses this field, for error messages
+ * @param placementDescription describes the placement that uses this field, for error messages
  */
-record TokenField(String name, String placement) implements PointField {
+record TokenField(String name, String placementDescription) implements PointField {
 
     static final TokenField TOKENS = new TokenField("tokens", "a placement of type tokens");
 

@@ -74,7 +74,7 @@ public final class TopologyDocument {
      */
     public static Topology parse(String document, String name) {
         if (document.length() > MAX_BYTES) {
-            throw DocumentText.tooLong(name, document.length());
+            throw DocumentText.tooLargeError(name, document.length());
         }
         return parseText(document, name).topology();
     }

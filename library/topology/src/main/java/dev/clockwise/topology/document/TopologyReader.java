@@ -58,7 +58,7 @@ final class TopologyReader {
     private Revision.State state = Revision.State.PLAIN;
     private Optional<Topology> nextTopology = Optional.empty();
     private Optional<Instant> deadline = Optional.empty();
-    private List<Long> held = List.of();
+    private List<Long> pausedKeyDigests = List.of();
     private Optional<Replication> replication = Optional.empty();
 
     TopologyReader(Tokens tokens) {
@@ -72,40 +72,46 @@ final class TopologyReader {
     Revision read() {
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
-            throw root.place().error(DESCRIPTION + " must not be empty: start it with clockwise: " + VERSION);
+            throw root.location().error(DESCRIPTION + " must not be empty: start it with clockwise: " + VERSION);
         }
         if (root.kind() != Token.Kind.MAPPING) {
             throw values.read(root).isNot(DESCRIPTION, "a mapping", ": start it with clockwise: " + VERSION);
         }
         readFields(root, DESCRIPTION, FIELDS, List.of("clockwise", "nodes"));
         values.requireEnd();
-        Topology topology = buildTopology(root.place());
+        Topology topology = buildTopology(root.location());
         try {
             return new Revision(
-                    version == null ? epoch : version, topology, state, nextTopology, deadline, held, replication);
+                    version == null ? epoch : version,
+                    topology,
+                    state,
+                    nextTopology,
+                    deadline,
+                    pausedKeyDigests,
+                    replication);
         } catch (IllegalArgumentException e) {
-            Place place = seenFields.getOrDefault("state", seenFields.getOrDefault("next", root.place()));
-            throw place.error(String.valueOf(e.getMessage()), e);
+            Place location = seenFields.getOrDefault("state", seenFields.getOrDefault("next", root.location()));
+            throw location.error(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private Topology readNext() {
+    private Topology readNextTopology() {
         Token start = values.next();
         if (start.kind() != Token.Kind.MAPPING) {
             values.read(start).mapping("next");
         }
         readFields(start, "next", NEXT_FIELDS, List.of("epoch", "nodes"));
-        return buildTopology(start.place());
+        return buildTopology(start.location());
     }
 
     private void readFields(Token start, String description, List<String> known, List<String> required) {
         for (Token name = values.nextName(seenFields); name != null; name = values.nextName(seenFields)) {
-            Spelling.requireKnown(name.place(), description, name.text(), known);
+            Spelling.requireKnown(name.location(), description, name.text(), known);
             readField(name);
         }
         for (String field : required) {
             if (!seenFields.containsKey(field)) {
-                new Mapping(Map.of(), start.place()).require(description, field);
+                new Mapping(Map.of(), start.location()).require(description, field);
             }
         }
     }
@@ -135,9 +141,9 @@ final class TopologyReader {
             case "clockwise" -> requireVersion(values.read());
             case "version" -> version = values.read().integer("version", 0, Long.MAX_VALUE);
             case "state" -> state = parseState(values.read());
-            case "next" -> nextTopology = Optional.of(new TopologyReader(values).readNext());
+            case "next" -> nextTopology = Optional.of(new TopologyReader(values).readNextTopology());
             case "deadline" -> deadline = Optional.of(parseDeadline(values.read()));
-            case "held" -> held = parseDigests(values.read());
+            case "held" -> pausedKeyDigests = parseDigests(values.read());
             case ReplicationFormat.FIELD -> replication = Optional.of(ReplicationFormat.read(values.read()));
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
@@ -204,8 +210,8 @@ final class TopologyReader {
         } catch (RefusedNodeException e) {
             throw findNode(e.id()).locationOf(e.field()).error(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
-            Place place = seenFields.getOrDefault("placement", seenFields.getOrDefault("nodes", root));
-            throw place.error(String.valueOf(e.getMessage()), e);
+            Place location = seenFields.getOrDefault("placement", seenFields.getOrDefault("nodes", root));
+            throw location.error(String.valueOf(e.getMessage()), e);
         }
         return topology;
     }

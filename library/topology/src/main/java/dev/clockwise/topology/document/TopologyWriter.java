@@ -36,7 +36,8 @@ final class TopologyWriter {
             header.raw("held", revision.held().toString());
         }
         revision.replication()
-                .ifPresent(section -> header.raw(ReplicationFormat.FIELD, ReplicationFormat.write(section, format)));
+                .ifPresent(replication ->
+                        header.raw(ReplicationFormat.FIELD, ReplicationFormat.write(replication, format)));
         revision.next().ifPresent(next -> {
             String text = new TopologyWriter(format)
                     .write(new MappingWriter(format), next)
@@ -121,7 +122,7 @@ final class TopologyWriter {
             for (String name : node.attributes().keySet()) {
                 if (!topology.rule().attributes().contains(name)) {
                     throw new IllegalArgumentException("node " + Formatting.quoted(node.id()) + " must not have " + name
-                            + ", which a placement of " + placement.keyField() + " " + placement.type()
+                            + ", which a placement of " + placement.typeField() + " " + placement.type()
                             + " does not use: remove the attribute; nothing was written");
                 }
             }

@@ -26,7 +26,10 @@ final class UnquotedText {
     /** The characters that a number or date can start with. */
     private static final String NUMERIC_START_CHARS = "+-.0123456789";
 
-    /** Longer text is unlikely to be a number, and matching it would make the regular expression recurse deeply. */
+    /**
+     * The maximum length of text that is tested for being a number. Longer text is unlikely to be one, and would make
+     * the regular expression recurse deeply.
+     */
     private static final int MAX_NUMBER_LENGTH = 64;
 
     private UnquotedText() {}

@@ -53,7 +53,7 @@ final class ValueReader {
     void requireEnd() {
         Token end = tokens.next();
         if (end.kind() != Token.Kind.END) {
-            throw end.place()
+            throw end.location()
                     .error("a file must contain only one document (more content starts here): remove everything after"
                             + " the first document");
         }
@@ -82,14 +82,15 @@ final class ValueReader {
             return null;
         }
         if (name.kind() != Token.Kind.SCALAR) {
-            throw name.place().error("the name of a field must be text (was " + name.kind() + "): write name: value");
+            throw name.location()
+                    .error("the name of a field must be text (was " + name.kind() + "): write name: value");
         }
         if (!allowMergeKeys && name.text().equals("<<")) {
-            throw name.place().error("merge keys are not allowed (was <<): write the fields out");
+            throw name.location().error("merge keys are not allowed (was <<): write the fields out");
         }
-        Place first = seen.putIfAbsent(name.text(), name.place());
+        Place first = seen.putIfAbsent(name.text(), name.location());
         if (first != null) {
-            throw name.place()
+            throw name.location()
                     .error("field " + Formatting.quoted(name.text()) + " must be given once (it is already on line "
                             + first.line() + "): remove one of them");
         }
@@ -97,30 +98,31 @@ final class ValueReader {
     }
 
     private Value read(Token first, int depth) {
-        Place place = first.place();
+        Place location = first.location();
         if (++valueCount > MAX_VALUES) {
-            throw place.error("a field may contain at most " + MAX_VALUES + " values (exceeded here): use fewer");
+            throw location.error("a field may contain at most " + MAX_VALUES + " values (exceeded here): use fewer");
         }
         if (depth > maxDepth) {
-            throw place.error("a value may be nested at most " + maxDepth + " levels deep (exceeded here): flatten it");
+            throw location.error(
+                    "a value may be nested at most " + maxDepth + " levels deep (exceeded here): flatten it");
         }
         return switch (first.kind()) {
-            case SCALAR -> new Scalar(first.text(), first.quoted(), place);
-            case SEQUENCE -> readSequence(place, depth + 1);
-            case MAPPING -> readMapping(place, depth + 1);
-            case SEQUENCE_END, MAPPING_END, END -> throw place.error("a value is missing before " + first.kind());
+            case SCALAR -> new Scalar(first.text(), first.quoted(), location);
+            case SEQUENCE -> readSequence(location, depth + 1);
+            case MAPPING -> readMapping(location, depth + 1);
+            case SEQUENCE_END, MAPPING_END, END -> throw location.error("a value is missing before " + first.kind());
         };
     }
 
-    private Sequence readSequence(Place place, int depth) {
+    private Sequence readSequence(Place location, int depth) {
         List<Value> items = new ArrayList<>();
         for (Token next = tokens.next(); next.kind() != Token.Kind.SEQUENCE_END; next = tokens.next()) {
             items.add(read(next, depth));
         }
-        return new Sequence(items, place);
+        return new Sequence(items, location);
     }
 
-    private Mapping readMapping(Place place, int depth) {
+    private Mapping readMapping(Place location, int depth) {
         Map<String, Place> seen = new LinkedHashMap<>();
         Map<String, Field> fields = new LinkedHashMap<>();
         for (Token name = nextName(seen); name != null; name = nextName(seen)) {
@@ -128,10 +130,10 @@ final class ValueReader {
             if (name.text().equals("<<") && !name.quoted()) {
                 merge(value, fields);
             } else {
-                fields.put(name.text(), new Field(name.place(), value));
+                fields.put(name.text(), new Field(name.location(), value));
             }
         }
-        return new Mapping(fields, place);
+        return new Mapping(fields, location);
     }
 
     /**

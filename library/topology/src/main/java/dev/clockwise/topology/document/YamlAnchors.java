@@ -17,7 +17,7 @@ final class YamlAnchors {
     private int depth;
 
     /** Defines an anchor for the value that starts with the next recorded token. */
-    void anchor(String name) {
+    void defineAnchor(String name) {
         anchorStarts.put(name, recorded.size());
     }
 
@@ -32,10 +32,10 @@ final class YamlAnchors {
      * Starts replaying an alias and returns its first token. The error omits the name, which could be a password that
      * starts with an asterisk.
      */
-    Token alias(String name, Place place) {
+    Token startReplay(String name, Place location) {
         Integer start = anchorStarts.get(name);
         if (start == null) {
-            throw place.error(
+            throw location.error(
                     "an alias must refer to an earlier anchor (none found): add the anchor, or quote the value");
         }
         replayIndex = start;

@@ -24,8 +24,8 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 final class YamlTokens implements Tokens {
 
     /**
-     * The parser copies its unconsumed input on every buffer refill, so a small buffer would make multi-megabyte tokens
-     * take quadratic time.
+     * The maximum size of the parser's buffer. It is large because the parser copies its unconsumed input on every
+     * refill, so a small buffer would make multi-megabyte tokens take quadratic time.
      */
     private static final int MAX_BUFFER_CHARS = 1 << 20;
 
@@ -135,9 +135,9 @@ final class YamlTokens implements Tokens {
             String name = event.getAnchor().map(Object::toString).orElse("");
             checkAnchorAllowed(alias, name);
             if (alias) {
-                return anchors.alias(name, lastLocation);
+                return anchors.startReplay(name, lastLocation);
             }
-            anchors.anchor(name);
+            anchors.defineAnchor(name);
         }
         if (event instanceof ScalarEvent scalar) {
             checkTagAllowed(scalar.getTag());

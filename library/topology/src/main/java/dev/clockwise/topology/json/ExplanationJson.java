@@ -31,7 +31,7 @@ public final class ExplanationJson {
                 .array("walk", explanation.walk(), step -> writeStep(json, space, step))
                 .node("owner", owners.isEmpty() ? Node.NONE : owners.get(0))
                 .array("owners", owners, node -> json.text(node.id()))
-                .flag("degraded", owners.isDegraded());
+                .bool("degraded", owners.isDegraded());
         Topology topology = explanation.topology();
         writeNodes(json, topology.nodes());
         json.number("epoch", topology.epoch()).fingerprints(topology);

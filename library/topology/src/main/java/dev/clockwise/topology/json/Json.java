@@ -123,7 +123,7 @@ public final class Json implements AutoCloseable {
     }
 
     /** Writes a boolean field. */
-    public Json flag(String name, boolean value) {
+    public Json bool(String name, boolean value) {
         generator.writeName(name);
         generator.writeBoolean(value);
         return this;
@@ -144,7 +144,7 @@ public final class Json implements AutoCloseable {
     }
 
     /** Writes an integer field, which may be null. */
-    public Json count(String name, @Nullable Long value) {
+    public Json numberOrNull(String name, @Nullable Long value) {
         return value == null ? nullField(name) : number(name, value.longValue());
     }
 
@@ -185,7 +185,7 @@ public final class Json implements AutoCloseable {
 
     /** Writes {@code key} as a string, or {@code keyBase64} if the key is not valid UTF-8. */
     public Json key(byte[] bytes, int offset, int length) {
-        String text = Formatting.decode(bytes, offset, length);
+        String text = Formatting.decodeUtf8OrNull(bytes, offset, length);
         return text != null
                 ? text("key", text)
                 : text(

@@ -10,7 +10,7 @@ public final class RedactedAddress {
     /** Matches up to the last {@code @}, because a password may contain any character. */
     private static final Pattern CREDENTIALS = Pattern.compile("^([A-Za-z][A-Za-z0-9+.-]*://)?.*@", Pattern.DOTALL);
 
-    /** The query and fragment may also contain secrets. */
+    /** Matches the query and fragment, which may also contain secrets. */
     private static final Pattern QUERY = Pattern.compile("[?#].*$", Pattern.DOTALL);
 
     private RedactedAddress() {}

@@ -26,7 +26,7 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
 
     private static final Pattern ENTRY_NAME = Pattern.compile(ENTRY_PREFIX + "[0-9]{1,19}");
 
-    /** Long enough to outlast a leader election. */
+    /** The total time for which a request is retried. Long enough to outlast a leader election. */
     private static final int TIMEOUT_SECONDS = 5;
 
     private static final int RETRY_MILLIS = 100;
@@ -61,8 +61,8 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     abstract boolean tryCheckWritePermission() throws IOException, InterruptedException;
 
     /**
-     * Renews the watch if necessary. Returns the document's stamp, or 0 if there is no document. Called only by the
-     * watch thread.
+     * Renews the watch if necessary. Returns the document's stamp (a number that changes with every write), or 0 if
+     * there is no document. Called only by the watch thread.
      */
     abstract long tryWatch(Watcher watcher) throws IOException, InterruptedException;
 

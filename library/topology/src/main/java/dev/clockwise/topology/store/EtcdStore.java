@@ -76,8 +76,8 @@ public final class EtcdStore extends EnsembleStore {
     }
 
     /**
-     * etcd authorizes all operations before evaluating the comparison, which always fails because revisions are never
-     * negative.
+     * Sends a transaction whose comparison always fails, because revisions are never negative. etcd checks the
+     * permissions for all operations before it evaluates the comparison.
      */
     @Override
     boolean tryCheckWritePermission() throws IOException, InterruptedException {

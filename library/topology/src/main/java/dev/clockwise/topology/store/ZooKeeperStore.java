@@ -39,8 +39,8 @@ public final class ZooKeeperStore extends EnsembleStore {
     private static final int DEFAULT_PORT = 2181;
 
     /**
-     * The client abandons an unresponsive member after two thirds of this time. Session expiry loses no data, since all
-     * znodes are persistent.
+     * The session timeout. The client abandons an unresponsive member after two thirds of this time. Session expiry
+     * loses no data, since all znodes are persistent.
      */
     private static final int SESSION_TIMEOUT_MILLIS = 4500;
 
@@ -102,7 +102,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     @Override
     Optional<Content> tryRead(String path) throws IOException, InterruptedException {
-        return afterSync(session -> {
+        return executeAfterSync(session -> {
             try {
                 Stat stat = new Stat();
                 byte[] bytes = session.getData(path, false, stat);
@@ -115,7 +115,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     @Override
     List<String> tryList() throws IOException, InterruptedException {
-        return afterSync(session -> {
+        return executeAfterSync(session -> {
             try {
                 return session.getChildren(address.path(), false);
             } catch (KeeperException.NoNodeException e) {
@@ -138,7 +138,7 @@ public final class ZooKeeperStore extends EnsembleStore {
                             + " bytes, and ZooKeeper accepts at most " + maxWriteBytes
                             + ": use a smaller document or a file; nothing was changed");
         }
-        return afterSync(session -> {
+        return executeAfterSync(session -> {
             try {
                 List<Op> operations = new ArrayList<>();
                 List<ACL> acls;
@@ -169,11 +169,14 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
-    /** The transaction never commits, because its last operation expects an impossible znode version. */
+    /**
+     * Sends a transaction that needs write permission but never commits, because its last operation expects an
+     * impossible znode version.
+     */
     @Override
     boolean tryCheckWritePermission() throws IOException, InterruptedException {
         String probe = address.path() + "/probe";
-        return afterSync(session -> {
+        return executeAfterSync(session -> {
             try {
                 session.multi(List.of(
                         Op.create(probe, new byte[0], readAcls(session, address.path()), CreateMode.PERSISTENT),
@@ -214,7 +217,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     @Override
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
-        return afterSync(session -> {
+        return executeAfterSync(session -> {
             if (watchedSession != session.getSessionId()) {
                 session.addWatch(address.path(), event -> fetchAndNotify(session, watcher), AddWatchMode.PERSISTENT);
                 watchedSession = session.getSessionId();
@@ -243,7 +246,7 @@ public final class ZooKeeperStore extends EnsembleStore {
      * Executes a request after the member has caught up with the leader. Requests in a session are ordered, so the sync
      * and the request are pipelined.
      */
-    private <T> T afterSync(Request<T> request) throws IOException, InterruptedException {
+    private <T> T executeAfterSync(Request<T> request) throws IOException, InterruptedException {
         ZooKeeper session = session();
         try {
             BlockingQueue<Integer> synced = new ArrayBlockingQueue<>(1);

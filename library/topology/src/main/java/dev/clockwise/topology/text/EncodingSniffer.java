@@ -21,7 +21,10 @@ final class EncodingSniffer {
 
     private static final int MAX_SNIFF_BYTES = 1024;
 
-    /** UTF-32LE must precede UTF-16LE, because its byte order mark starts with the same bytes. */
+    /**
+     * The charsets recognized by their byte order mark. UTF-32LE must precede UTF-16LE, because both marks start with
+     * the same bytes.
+     */
     private static final List<Charset> BOM_CHARSETS =
             List.of(UTF_8, Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"), UTF_16LE, UTF_16BE);
 

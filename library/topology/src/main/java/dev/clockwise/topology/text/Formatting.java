@@ -22,7 +22,7 @@ public final class Formatting {
     private Formatting() {}
 
     /** Decodes UTF-8 bytes, or returns null if they are not valid UTF-8. */
-    public static @Nullable String decode(byte[] bytes, int offset, int length) {
+    public static @Nullable String decodeUtf8OrNull(byte[] bytes, int offset, int length) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -35,7 +35,7 @@ public final class Formatting {
 
     /** Formats a key for display, escaping control characters and non-UTF-8 bytes in the form {@code \x1b}. */
     public static String key(byte[] bytes, int offset, int length) {
-        String text = decode(bytes, offset, length);
+        String text = decodeUtf8OrNull(bytes, offset, length);
         if (text != null) {
             return escape(text);
         }
@@ -190,7 +190,7 @@ public final class Formatting {
     /**
      * Escapes a message and shortens it to {@code limit} by removing its middle, which preserves the remedy at the end.
      */
-    public static String message(String text, int limit) {
+    public static String abbreviateMessage(String text, int limit) {
         String line = escape(text);
         if (line.length() <= limit) {
             return line;
@@ -213,8 +213,8 @@ public final class Formatting {
     }
 
     /**
-     * Returns instructions for resetting an epoch or version that has reached its maximum. Fences and local copies must
-     * be deleted because they retain the old number.
+     * Returns instructions for resetting an epoch or version that has reached its maximum. The fence key on each Redis
+     * node and the routers' local copies of the topology must be deleted, because they retain the old number.
      */
     public static String resetInstructions(String fieldName) {
         return "stop all routers, set a lower " + fieldName

@@ -19,7 +19,10 @@ final class GzipStream extends GZIPInputStream {
     static InputStream of(InputStream compressed) throws IOException {
         try {
             return new GzipStream(new FilterInputStream(compressed) {
-                /** Java 17 silently stops after a gzip member if {@code available()} is 0, as can happen on a pipe. */
+                /**
+                 * Always returns 1, because Java 17 silently stops after a gzip member if {@code available()} is 0, as
+                 * can happen on a pipe.
+                 */
                 @Override
                 public int available() {
                     return 1;

@@ -17,8 +17,8 @@ final class Utf8Stream extends InputStream {
     private static final int BUFFER_CHARS = 1 << 13;
 
     /**
-     * A run of this many characters that each look like two ASCII bytes, with two line breaks among them, is treated as
-     * appended ASCII.
+     * The threshold for detecting ASCII text appended to a UTF-16 file: the minimum number of consecutive characters
+     * that each look like two ASCII bytes. The run must also contain two line breaks.
      */
     private static final int MIN_ASCII_RUN = 6;
 

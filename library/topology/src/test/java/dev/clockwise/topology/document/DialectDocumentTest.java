@@ -173,13 +173,13 @@ class DialectDocumentTest {
             dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
             dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
             dialect: envoy-ring-hash, maximumRingSize: 9000000 | id: a | 3:57: maximumRingSize must be at most 8388608 (was 9000000): lower it
-            dialect: kafka | id: a | 6:5: node "a" must have order in a kafka placement (it has none): set it to the partition number; nothing was built
+            dialect: kafka | id: a | 6:5: node "a" must have order in the kafka placement (it has none): set it to the partition number; nothing was built
             dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes as the other system lists them; nothing was built
             dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which a placement of dialect kafka does not use (has "b"): remove it
             type: ring | id: a, order: 0 | 6:21: node "a" must not have order, which a placement of type ring does not use (has "0"): remove it
             dialect: kafka | id: a, order: 0, slots: 7 | 6:31: node "a" must not have slots, because this placement generates them (has 1): remove them, or use a placement of type slot-table
             dialect: cassandra-murmur3 | id: a | 6:5: node "a" must have tokens, because this placement does not generate them (has none): add tokens, or set its weight to 0
-            dialect: cassandra-murmur3 | id: a, tokens: "AAAAAAAAAAw" | 6:22: tokens of node "a" must be decimal numbers separated by commas, as in "-9223372036854775808,0" (was "AAAAAAAAAAw"): write them as the other system prints them
+            dialect: cassandra-murmur3 | id: a, tokens: "AAAAAAAAAAw" | 6:22: tokens of node "a" must be decimal numbers separated by commas, as in "-9223372036854775808,0" (was "AAAAAAAAAAw"): copy the tokens unchanged from the original system's output
             dialect: cassandra-murmur3 | id: a, tokens: "1,9223372036854775808" | 6:22: tokens of node "a" must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808): use tokens from the matching partitioner
             dialect: cassandra-random | id: a, tokens: "-1" | 6:22: tokens of node "a" must be from 0 to 170141183460469231731687303715884105727 (was -1): use tokens from the matching partitioner
             dialect: cassandra-random | id: a, tokens: "1,2,1" | 6:22: tokens of node "a" must be distinct (1 was given twice): remove one
@@ -190,7 +190,7 @@ class DialectDocumentTest {
             dialect: envoy-maglev, tableSize: 65536 | id: a | 3:48: tableSize must be a prime number up to 5000011 (was 65536): choose another
             dialect: envoy-ring-hash, minimumRingSize: 2000, maximumRingSize: 1500 | id: a | 3:57: the minimum ring size must not exceed the maximum (was 2000, 1500): correct one
             dialect: guava | id: a, order: 1 | 6:21: order of node "a" must be from 0 to 0, because guava numbers its 1 nodes without gaps (was 1): renumber the nodes; nothing was built
-            dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in a kafka placement, where every numbered node owns keys (was 0): remove the node and renumber the later ones; nothing was built
+            dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in the kafka placement, where every numbered node owns keys (was 0): remove the node and renumber the later ones; nothing was built
             dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the other system's maximum (was 257): scale all weights down; nothing was built
             dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, because its points are derived from it (was "a:80"): add it; nothing was built
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
@@ -225,7 +225,7 @@ class DialectDocumentTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             twemproxy-modula | id: a | id: b, weight: 1.5 | 7:22: weight of node "b" must be a whole number
-            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have order in a nginx-hash placement
+            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have order in the nginx-hash placement
             nginx-hash | id: a, order: 0 | id: b, order: -1 | 7:21: order of node "b" must be an integer from 0
             kafka | id: a, order: 0 | id: b, order: 2 | 7:21: order of node "b" must be from 0 to 1, because kafka numbers its 2 nodes without gaps (was 2)
             haproxy-map | id: a, order: 0 | id: b, weight: 300, order: 1 | 7:22: weight of node "b" must be at most 256

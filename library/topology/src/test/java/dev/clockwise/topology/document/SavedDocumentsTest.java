@@ -68,8 +68,8 @@ class SavedDocumentsTest {
     @ParameterizedTest
     @EnumSource(SavedForm.class)
     void everyFormIsReadLikeTheCleanFile(SavedForm form) throws IOException {
-        assertBothReadersTake(form.of(YAML));
-        assertBothReadersTake(form.of(JSON));
+        assertBothReadersTake(form.encode(YAML));
+        assertBothReadersTake(form.encode(JSON));
     }
 
     static Stream<String> otherBlanks() {
@@ -132,7 +132,7 @@ class SavedDocumentsTest {
 
     @Test
     void reportsCorruptGzip() {
-        assertThatThrownBy(() -> parse(Arrays.copyOf(SavedForm.GZIP.of(YAML), 30)))
+        assertThatThrownBy(() -> parse(Arrays.copyOf(SavedForm.GZIP.encode(YAML), 30)))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("gzip data is corrupt");
     }
@@ -142,7 +142,7 @@ class SavedDocumentsTest {
     void aSavedFileKeepsItsFormatAndItsHistoryWhenItChanges(SavedForm form) throws IOException {
         for (String document : List.of(YAML, JSON)) {
             Path file = Files.createTempDirectory(folder, "store").resolve("t");
-            Files.write(file, form.of(document));
+            Files.write(file, form.encode(document));
             try (TopologySource source = TopologySource.open(file)) {
                 Revision next = source.current().then(MEANT.plus(Node.of("ulm")));
                 source.propose(1, next, "test").toCompletableFuture().join();
@@ -157,6 +157,7 @@ class SavedDocumentsTest {
     @ParameterizedTest
     @EnumSource(value = SavedForm.class, names = "NO_LAST_LINE_END", mode = EnumSource.Mode.EXCLUDE)
     void completeFileWithFewerNodesIsNotTreatedAsTruncated(SavedForm form) {
-        assertThat(TruncationDetector.parse(form.of(YAML), "t", 3).topology()).isEqualTo(MEANT);
+        assertThat(TruncationDetector.parse(form.encode(YAML), "t", 3).topology())
+                .isEqualTo(MEANT);
     }
 }

@@ -50,7 +50,7 @@ class EnsembleContractTest extends TopologySourceContract {
     }
 
     EnsembleContractTest(String scheme) {
-        name = requireNonNull(ensemble, scheme).name("/clockwise/" + UUID.randomUUID());
+        name = requireNonNull(ensemble, scheme).storeUri("/clockwise/" + UUID.randomUUID());
     }
 
     @Override

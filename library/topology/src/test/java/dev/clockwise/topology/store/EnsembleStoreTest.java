@@ -46,8 +46,8 @@ class EnsembleStoreTest {
     EnsembleStoreTest(String scheme) throws Exception {
         ensemble = Ensemble.start(scheme, 1);
         proxy = FaultProxy.start(ensemble.ports().get(0));
-        direct = open(ensemble.name("/site"));
-        proxied = (EnsembleStore) open(ensemble.name(List.of(proxy.port()), "/site"));
+        direct = open(ensemble.storeUri("/site"));
+        proxied = (EnsembleStore) open(ensemble.storeUri(List.of(proxy.port()), "/site"));
         write(direct, null, 1, "first");
         first = proxied.read().orElseThrow();
     }
@@ -81,9 +81,9 @@ class EnsembleStoreTest {
     void aLostWriteThatWasOvertakenIsAConflict() throws Exception {
         write(direct, first, 2, "theirs");
         proxy.setFault(NetworkFault.resetAfter(1));
-        int before = proxy.accepted();
+        int before = proxy.acceptedCount();
         CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
-        await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
+        await().atMost(PATIENCE).until(() -> proxy.acceptedCount() > before);
         proxy.setFault(NetworkFault.NONE);
 
         assertThat(ours.get()).isFalse();
@@ -114,7 +114,7 @@ class EnsembleStoreTest {
             return true;
         };
         await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
-        proxy.setFault(NetworkFault.MUTE);
+        proxy.setFault(NetworkFault.DROP_REPLIES);
         for (int i = 0; i < 10; i++) {
             write(direct, direct.read().orElseThrow(), 2, "unheard");
         }
@@ -132,9 +132,9 @@ class EnsembleStoreTest {
     @Test
     void unconfirmedWriteReportsUnknownOutcome() throws IOException {
         proxy.setFault(NetworkFault.resetAfter(1));
-        int before = proxy.accepted();
+        int before = proxy.acceptedCount();
         CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
-        await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
+        await().atMost(PATIENCE).until(() -> proxy.acceptedCount() > before);
         proxied.close();
 
         assertThatThrownBy(ours::get).hasMessageContaining("may or may not have been applied");

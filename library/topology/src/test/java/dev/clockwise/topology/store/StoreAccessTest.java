@@ -132,7 +132,7 @@ class StoreAccessTest {
     }
 
     private static Store as(String login, Ensemble ensemble) {
-        return open(ensemble.name("/clockwise/site").replace("://", "://" + login));
+        return open(ensemble.storeUri("/clockwise/site").replace("://", "://" + login));
     }
 
     private static void onlyTheOperatorWrites(Ensemble ensemble, String refusal) {

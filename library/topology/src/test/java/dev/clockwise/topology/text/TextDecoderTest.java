@@ -24,22 +24,23 @@ class TextDecoderTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"BLANK_LINES", "NO_LAST_LINE_END"})
     void everyEncodingDecodesToSameText(SavedForm form) throws IOException {
-        assertThat(TextDecoder.decode(form.of(TEXT), 1 << 20)).isEqualTo(TEXT);
-        assertThat(TextDecoder.decode(form.of("k\n"), 10)).isEqualTo("k\n");
-        assertThat(TextDecoder.decode(form.of(""), 10)).isEmpty();
+        assertThat(TextDecoder.decode(form.encode(TEXT), 1 << 20)).isEqualTo(TEXT);
+        assertThat(TextDecoder.decode(form.encode("k\n"), 10)).isEqualTo("k\n");
+        assertThat(TextDecoder.decode(form.encode(""), 10)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
     void slowPipeDecodesLikeFile(SavedForm form) throws IOException {
-        byte[] saved = form.of(TEXT);
+        byte[] saved = form.encode(TEXT);
         assertThat(TextDecoder.open(slow(saved)).readAllBytes())
                 .isEqualTo(TextDecoder.open(new ByteArrayInputStream(saved)).readAllBytes());
     }
 
     @Test
     void allMembersOfAGzipStreamAreRead() throws IOException {
-        InputStream two = new SequenceInputStream(slow(SavedForm.GZIP.of("a\n")), slow(SavedForm.GZIP.of("b\n")));
+        InputStream two =
+                new SequenceInputStream(slow(SavedForm.GZIP.encode("a\n")), slow(SavedForm.GZIP.encode("b\n")));
         assertThat(TextDecoder.open(two).readAllBytes()).asString(UTF_8).isEqualTo("a\nb\n");
     }
 
@@ -80,7 +81,7 @@ class TextDecoderTest {
 
     @Test
     void sizeLimitAppliesToDecompressedText() throws IOException {
-        byte[] packed = SavedForm.GZIP.of("x".repeat(100_000));
+        byte[] packed = SavedForm.GZIP.encode("x".repeat(100_000));
         assertThat(TextDecoder.decode(packed, 100_000)).hasSize(100_000);
         assertThatIOException()
                 .isThrownBy(() -> TextDecoder.decode(packed, 99_999))
@@ -89,11 +90,11 @@ class TextDecoderTest {
 
     @Test
     void unreadableInputGivesSpecificError() {
-        byte[] packed = SavedForm.GZIP.of(TEXT);
+        byte[] packed = SavedForm.GZIP.encode(TEXT);
         assertRefused(Arrays.copyOf(packed, packed.length / 2), "gzip data is corrupt or truncated");
         assertRefused(Arrays.copyOf(packed, 5), "gzip data is corrupt or truncated");
         assertRefused(SavedForm.gzip(packed), "twice with gzip");
-        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.of(TEXT), 21), "starts as UTF-16LE");
+        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.encode(TEXT), 21), "starts as UTF-16LE");
         assertRefused("PK\003\004 sheet".getBytes(ISO_8859_1), "zip archive or a spreadsheet");
         assertRefused(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0}, "zstd");
     }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Commands issued during one event loop iteration are flushed together.
  */
 public final class AsyncNodeClient implements NodeClient {
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory factory;
     private final Node node;
     private final Supplier<NodeConnection> connector;
     private @Nullable NodeConnection connection;
 
-    AsyncNodeClient(NodeClientFactory nodes, Node node, Supplier<NodeConnection> connector) {
-        this.nodes = nodes;
+    AsyncNodeClient(NodeClientFactory factory, Node node, Supplier<NodeConnection> connector) {
+        this.factory = factory;
         this.node = node;
         this.connector = connector;
     }
@@ -48,13 +48,13 @@ public final class AsyncNodeClient implements NodeClient {
     @Override
     public CompletableFuture<Value> send(byte[]... arguments) {
         byte[] command = arguments[0];
-        return nodes.inLoop(() -> NodeClient.over(connection()::send, failure -> abort(command, failure))
+        return factory.runOnEventLoop(() -> NodeClient.over(connection()::send, failure -> abort(command, failure))
                 .send(arguments));
     }
 
     private MoveException abort(byte[] command, Failure failure) {
         if (!isBroken()) {
-            nodes.loop().execute(connection()::abort);
+            factory.loop().execute(connection()::abort);
         }
         return MoveException.retryable(failureMessage(new String(command, StandardCharsets.UTF_8), failure.error()));
     }
@@ -67,8 +67,9 @@ public final class AsyncNodeClient implements NodeClient {
 
     /** Sends commands as one pipeline, and returns the result of each as {@link #send} does. */
     public List<CompletableFuture<Value>> sendAll(List<byte[][]> commands) {
-        CompletableFuture<List<CompletableFuture<Value>>> sent = nodes.inLoop(() -> CompletableFuture.completedFuture(
-                commands.stream().map(this::send).toList()));
+        CompletableFuture<List<CompletableFuture<Value>>> sent =
+                factory.runOnEventLoop(() -> CompletableFuture.completedFuture(
+                        commands.stream().map(this::send).toList()));
         return IntStream.range(0, commands.size())
                 .mapToObj(i -> sent.thenCompose(replies -> replies.get(i)))
                 .toList();
@@ -103,7 +104,7 @@ public final class AsyncNodeClient implements NodeClient {
      * Reads the server's fence, the topology version below which routers are locked out. The result is negative if
      * there is no valid fence.
      */
-    public CompletableFuture<Long> fence() {
+    public CompletableFuture<Long> readFence() {
         return send(Fence.readCommand()).thenApply(reply -> {
             if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
                 throw errorException("GETRANGE", error.text());
@@ -126,7 +127,7 @@ public final class AsyncNodeClient implements NodeClient {
      */
     public CompletableFuture<Long> raiseFence(long version) {
         String operation = "raising the fence";
-        return nodes.inLoop(() -> Fence.raise(connection(), version)).handle((fence, problem) -> {
+        return factory.runOnEventLoop(() -> Fence.raise(connection(), version)).handle((fence, problem) -> {
             if (problem != null) {
                 NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(problem);
                 boolean rejectedByServer =
@@ -154,7 +155,7 @@ public final class AsyncNodeClient implements NodeClient {
 
     /** Closes the connection once all pending replies have arrived. */
     public void close() {
-        nodes.loop().execute(() -> {
+        factory.loop().execute(() -> {
             if (connection != null) {
                 connection.close();
             }

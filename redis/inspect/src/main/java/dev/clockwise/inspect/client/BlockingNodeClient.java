@@ -42,9 +42,9 @@ public final class BlockingNodeClient implements AutoCloseable {
     private long scannedKeys;
 
     /** Creates a client with a total time budget. The connection's timeouts also apply to each command. */
-    public BlockingNodeClient(NodeClientFactory nodes, Node node, long budgetNanos) {
+    public BlockingNodeClient(NodeClientFactory factory, Node node, long budgetNanos) {
         this.node = node;
-        this.async = nodes.newClient(node);
+        this.async = factory.newClient(node);
         this.budgetNanos = budgetNanos;
     }
 
@@ -53,9 +53,9 @@ public final class BlockingNodeClient implements AutoCloseable {
         NodeOptions options =
                 NodeOptions.of("client").withConnectTimeout(timeout).withReplyTimeout(timeout);
         Node node = Node.of(NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort()));
-        NodeClientFactory nodes = NodeClientFactory.unnamed("clockwise-client", options);
-        BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE);
-        client.afterClose = nodes::close;
+        NodeClientFactory factory = NodeClientFactory.unnamed("clockwise-client", options);
+        BlockingNodeClient client = new BlockingNodeClient(factory, node, Long.MAX_VALUE);
+        client.afterClose = factory::close;
         return client;
     }
 
@@ -103,8 +103,9 @@ public final class BlockingNodeClient implements AutoCloseable {
 
     /** Waits for a reply within the remaining time budget. {@code command} is used in the error message. */
     public <T> T await(String command, CompletableFuture<T> reply) {
-        long remaining = budgetNanos - (System.nanoTime() - startNanos);
-        return await(reply, remaining, () -> "node " + node.quotedId() + " did not reply to " + command + " in time");
+        long remainingNanos = budgetNanos - (System.nanoTime() - startNanos);
+        return await(
+                reply, remainingNanos, () -> "node " + node.quotedId() + " did not reply to " + command + " in time");
     }
 
     /** Waits for a result with an explicit timeout. */
@@ -135,9 +136,12 @@ public final class BlockingNodeClient implements AutoCloseable {
         return await("INFO", async.infoField(section, name));
     }
 
-    /** Returns the node's fence version, or a negative number if it has no valid fence. */
-    public long fence() {
-        return await("GETRANGE", async.fence());
+    /**
+     * Reads the server's fence, the topology version below which routers are locked out. Returns a negative number if
+     * there is no valid fence.
+     */
+    public long readFence() {
+        return await("GETRANGE", async.readFence());
     }
 
     /** Returns the parsed reply to {@code CLIENT LIST}. */

@@ -75,7 +75,7 @@ public final class NodeClientFactory implements AutoCloseable {
                 NodeOptions.of(namePrefix + ProcessHandle.current().pid()));
         Dialer dialer = Sentinels.newDialer(environment, loop, nodeOptions, new Fencing(source, loop, nodeOptions));
         return new NodeClientFactory(
-                loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
+                loop, (node, protocol) -> NodeConnection.forMover(node, protocol, dialer, () -> version), afterClose);
     }
 
     /**
@@ -119,7 +119,7 @@ public final class NodeClientFactory implements AutoCloseable {
         Dialer dialer = Sentinels.newDialer(loops, loop, options, Handshake.Step.NONE);
         return new NodeClientFactory(
                 loop,
-                (node, protocol) -> NodeConnection.mover(node, protocols.apply(protocol), dialer, () -> 0),
+                (node, protocol) -> NodeConnection.forMover(node, protocols.apply(protocol), dialer, () -> 0),
                 loops::close);
     }
 
@@ -159,7 +159,7 @@ public final class NodeClientFactory implements AutoCloseable {
     }
 
     /** Runs {@code work} on the event loop, immediately if already on it. */
-    public <T> CompletableFuture<T> inLoop(Supplier<CompletableFuture<T>> work) {
+    public <T> CompletableFuture<T> runOnEventLoop(Supplier<CompletableFuture<T>> work) {
         return loop.inEventLoop()
                 ? work.get()
                 : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
@@ -200,7 +200,7 @@ public final class NodeClientFactory implements AutoCloseable {
 
     private NodeConnection connect(Node node, RedisProtocol protocol) {
         NodeConnection connection = connector.apply(node, protocol);
-        connections.removeIf(existing -> existing.isClosed() && existing.pending() == 0);
+        connections.removeIf(existing -> existing.isClosed() && existing.pendingCount() == 0);
         connections.add(connection);
         if (closed) {
             connection.abort();
@@ -210,7 +210,7 @@ public final class NodeClientFactory implements AutoCloseable {
 
     /** Aborts all current and future connections. Nothing more is sent once the returned future completes. */
     public CompletableFuture<Void> abort() {
-        return inLoop(() -> {
+        return runOnEventLoop(() -> {
             closed = true;
             List.copyOf(connections).forEach(NodeConnection::abort);
             return CompletableFuture.completedFuture(null);

@@ -13,17 +13,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * Connections for monitoring commands, on a dedicated event loop. They set no client name and ignore fences, so they
- * must not be used to write keys. A broken connection is reopened by its next command. Thread-safe.
+ * Connections for monitoring commands, on a dedicated event loop. They set no client name and skip the check that locks
+ * out processes with an outdated topology, so they must not be used to write keys. A broken connection is reopened by
+ * its next command. Thread-safe.
  */
 public final class ProbeConnections implements AutoCloseable {
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Map<Endpoint, AsyncNodeClient> connections = new HashMap<>();
 
     /** Creates an instance. Connections are opened on first use. */
     public ProbeConnections(NodeOptions options) {
-        nodes = NodeClientFactory.unnamed("clockwise-probes", options);
+        clientFactory = NodeClientFactory.unnamed("clockwise-probes", options);
     }
 
     public NodeClient clientFor(Node node) {
@@ -34,10 +35,11 @@ public final class ProbeConnections implements AutoCloseable {
     private AsyncNodeClient connection(Node node) {
         return connections.compute(
                 Endpoint.of(node),
-                (endpoint, existing) -> existing == null || existing.isBroken() ? nodes.newClient(node) : existing);
+                (endpoint, existing) ->
+                        existing == null || existing.isBroken() ? clientFactory.newClient(node) : existing);
     }
 
-    /** Closes the connections to all other nodes. */
+    /** Closes the connections to all nodes except the given ones. */
     public void keepOnly(Collection<Node> retained) {
         Set<Endpoint> endpoints = retained.stream().map(Endpoint::of).collect(Collectors.toSet());
         loop().execute(() -> {
@@ -52,11 +54,11 @@ public final class ProbeConnections implements AutoCloseable {
 
     /** Returns the event loop. */
     public ScheduledExecutorService loop() {
-        return nodes.loop();
+        return clientFactory.loop();
     }
 
     @Override
     public void close() {
-        nodes.close();
+        clientFactory.close();
     }
 }

@@ -19,20 +19,23 @@ import java.util.stream.Collectors;
 public final class RouterView {
     private final Fleet fleet;
     private final FleetLoop loop;
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
 
     public RouterView(Fleet fleet) {
         this.fleet = fleet;
         this.loop = fleet.controlLoop();
-        this.nodes = new NodeClientFactory(
+        this.clientFactory = new NodeClientFactory(
                 loop.eventLoop(),
                 (node, protocol) -> loop.openExclusive(node, protocol).asObserver(),
                 () -> {});
     }
 
-    /** Returns a factory for connections that use the router's name. They bypass fencing, so they must not write. */
-    public NodeClientFactory nodes() {
-        return nodes;
+    /**
+     * Returns a factory for connections that use the router's name. These connections skip the check that locks out
+     * routers with an outdated topology, so they must not write.
+     */
+    public NodeClientFactory clientFactory() {
+        return clientFactory;
     }
 
     /** Returns the client name that the router uses on the nodes. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * block. Not thread-safe.
  */
 public final class Audit implements AutoCloseable {
-    /** Stray keys beyond this limit are counted but not stored. */
+    /** Memory limit for stray key names. Further stray keys are counted but not stored. */
     private static final long MAX_KEY_MEMORY_BYTES = 128 << 20;
 
     private static final int KEY_OVERHEAD_BYTES = 96;
@@ -44,14 +44,14 @@ public final class Audit implements AutoCloseable {
     private final Placement placement;
     private final NodeClientFactory nodes;
 
-    /** Null without replication. */
+    /** The replication state, or null if the topology is not replicated. */
     private final @Nullable Membership membership;
 
     private final Set<String> notInSync;
-    private final ReplicaComparator comparison;
+    private final ReplicaComparator comparator;
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, Server> byNode = new HashMap<>();
-    private long remainingMemory = MAX_KEY_MEMORY_BYTES;
+    private long remainingBytes = MAX_KEY_MEMORY_BYTES;
 
     /**
      * The result for one server.
@@ -82,7 +82,10 @@ public final class Audit implements AutoCloseable {
         @Nullable
         String problem;
 
-        /** An out-of-sync server is skipped: it may be down, and a resync replaces its keys anyway. */
+        /**
+         * Whether the server is out of sync. It is then skipped, because it may be down and a resync replaces its keys
+         * anyway.
+         */
         boolean outOfSync;
 
         private @Nullable String runId;
@@ -108,7 +111,7 @@ public final class Audit implements AutoCloseable {
             }
         }
 
-        private ServerResult count() {
+        private ServerResult toResult() {
             List<String> examples = strayKeys.stream()
                     .limit(MAX_EXAMPLES)
                     .map(key -> Formatting.key(key.bytes(), 0, key.bytes().length))
@@ -127,10 +130,10 @@ public final class Audit implements AutoCloseable {
     private Audit(Revision revision, Placement placement, @Nullable Membership membership, NodeClientFactory nodes) {
         this.membership = membership;
         this.notInSync = revision.replication().stream()
-                .flatMap(section -> section.notInSync().stream())
+                .flatMap(replicationState -> replicationState.notInSync().stream())
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        this.comparison = new ReplicaComparator(nodes, key -> holders(key, true));
+        this.comparator = new ReplicaComparator(nodes, key -> serversFor(key, true));
         this.revision = revision;
         this.placement = placement;
         this.nodes = nodes;
@@ -153,7 +156,7 @@ public final class Audit implements AutoCloseable {
         try {
             audit.groupByRunId();
             audit.servers.forEach(server -> server.runIfAvailable(() -> audit.scan(server, maxKeysPerServer)));
-            audit.comparison.confirm();
+            audit.comparator.recheckMismatches();
             audit.verifyReplicationState();
             return audit;
         } catch (RuntimeException e) {
@@ -184,16 +187,18 @@ public final class Audit implements AutoCloseable {
     }
 
     private Optional<Member> member(Node node) {
-        return membership == null ? Optional.empty() : membership.section().member(node.id());
+        return membership == null
+                ? Optional.empty()
+                : membership.replicationState().member(node.id());
     }
 
     /** Returns the servers in a key's preference list, optionally only those that are in sync. */
-    private List<Server> holders(byte[] key, boolean inSync) {
+    private List<Server> serversFor(byte[] key, boolean inSyncOnly) {
         boolean unavailable = membership != null
                 && membership.mayLackCopies()
                 && new ReplicaSet().load(membership, key).primary() == null;
         return placement.owners(key, revision.storedReplicas()).stream()
-                .filter(node -> !inSync || !(unavailable || notInSync.contains(node.id())))
+                .filter(node -> !inSyncOnly || !(unavailable || notInSync.contains(node.id())))
                 .map(node -> Objects.requireNonNull(byNode.get(node.id())))
                 .distinct()
                 .toList();
@@ -209,12 +214,12 @@ public final class Audit implements AutoCloseable {
                     .filter(Member::isInSync)
                     .ifPresent(member -> server.runIfAvailable(() -> {
                         String name = "node " + server.client.node().quotedId();
-                        if (!state(server, "incarnation").equals(member.incarnation())
+                        if (!readStateField(server, "incarnation").equals(member.incarnation())
                                 || !Incarnation.matchesRunId(member, String.valueOf(server.runId))) {
                             throw new MoveException(name
                                     + " has restarted or was flushed: wait for its resync, or run clockwise recover");
                         }
-                        String seen = state(server, "version");
+                        String seen = readStateField(server, "version");
                         if (differ
                                 && seen.matches("[0-9]{1,19}")
                                 && Long.parseUnsignedLong(seen) > revision.version()) {
@@ -225,9 +230,9 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private static String state(Server server, String field) {
+    private static String readStateField(Server server, String field) {
         Value value = server.client.call("HGET", ReservedKeys.REPLICATION, field);
-        // The state may be evicted at the moment. Its backup has the same fields.
+        // If the state has been evicted, read the same field from its backup.
         return (value instanceof Value.Text
                         ? value
                         : server.client.call("HGET", ReservedKeys.REPLICATION + ":floors", field))
@@ -239,9 +244,9 @@ public final class Audit implements AutoCloseable {
             Map<Server, List<byte[]>> byOwner = new HashMap<>();
             List<byte[]> page = server.client.nextKeys();
             for (byte[] key : page) {
-                List<Server> holders = holders(key, false);
+                List<Server> holders = serversFor(key, false);
                 if (!holders.isEmpty() && !holders.contains(server) && recordStrayKey(server, key)) {
-                    Server owner = holders(key, true).stream().findFirst().orElse(holders.get(0));
+                    Server owner = serversFor(key, true).stream().findFirst().orElse(holders.get(0));
                     byOwner.computeIfAbsent(owner, absent -> new ArrayList<>()).add(key);
                 }
             }
@@ -252,35 +257,35 @@ public final class Audit implements AutoCloseable {
                         () -> server.onlyCopies -= owner.client.requireInteger(owner.client.call("EXISTS", keys)));
             });
             if (membership != null) {
-                comparison.add(server, page);
+                comparator.add(server, page);
             }
         }
     }
 
     /** Records a stray key, and returns false for a duplicate, which SCAN may return. */
     private boolean recordStrayKey(Server server, byte[] key) {
-        remainingMemory -= key.length + KEY_OVERHEAD_BYTES;
+        remainingBytes -= key.length + KEY_OVERHEAD_BYTES;
         Value.Text text = new Value.Text(key);
-        return remainingMemory >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
+        return remainingBytes >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
     }
 
     /** Returns the result for each server, ordered by node id. */
-    public List<ServerResult> counts() {
-        return servers.stream().map(Server::count).toList();
+    public List<ServerResult> serverResults() {
+        return servers.stream().map(Server::toResult).toList();
     }
 
     /** Returns the differences between in-sync copies. */
     public Divergence divergence() {
-        return comparison.result();
+        return comparator.result();
     }
 
     /** Prepares a repair of the keys whose copies differ. The topology must be replicated. */
-    public Repair repair() {
+    public Repair prepareRepair() {
         return new Repair(
                 nodes,
                 Objects.requireNonNull(membership),
                 holder -> Objects.requireNonNull(byNode.get(holder.node().id())),
-                comparison.differing());
+                comparator.differing());
     }
 
     /**
@@ -290,7 +295,7 @@ public final class Audit implements AutoCloseable {
      * @param trusted whether to continue if no router confirms the topology. A router with a different topology always
      *     stops the removal.
      */
-    public StrayKeyRemoval removal(BooleanSupplier unchanged, boolean trusted) {
+    public StrayKeyRemoval prepareRemoval(BooleanSupplier unchanged, boolean trusted) {
         return new StrayKeyRemoval(
                 revision, servers.stream().filter(server -> !server.outOfSync).toList(), unchanged, trusted);
     }

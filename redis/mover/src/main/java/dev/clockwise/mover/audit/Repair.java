@@ -52,10 +52,10 @@ public final class Repair {
      * @param trusted whether to continue if no router confirms the version. A router with a different version always
      *     stops the repair.
      */
-    public Outcome run(BooleanSupplier unchanged, boolean trusted, BooleanSupplier consent) {
+    public Outcome run(BooleanSupplier unchanged, boolean trusted, BooleanSupplier confirmation) {
         try {
             check(unchanged, trusted);
-            if (consent.getAsBoolean()) {
+            if (confirmation.getAsBoolean()) {
                 check(unchanged, trusted);
                 copy();
             }
@@ -104,9 +104,9 @@ public final class Repair {
     private void copy() {
         live().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
         Resync resync = new Resync(membership, this::clientFor, Resync.Pacer.UNTHROTTLED, Resync.OnLoss.KEEP);
-        int page = Resync.Pacer.UNTHROTTLED.pageSize();
-        for (int from = 0; from < keys.size(); from += page) {
-            List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + page));
+        int pageSize = Resync.Pacer.UNTHROTTLED.pageSize();
+        for (int from = 0; from < keys.size(); from += pageSize) {
+            List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + pageSize));
             await(() -> resync.repair(batch));
             repaired += batch.size();
         }
@@ -118,7 +118,7 @@ public final class Repair {
 
     private <T> void await(Supplier<CompletableFuture<T>> step) {
         try {
-            nodes.inLoop(step).join();
+            nodes.runOnEventLoop(step).join();
         } catch (CompletionException e) {
             ReplicationException failed = ReplicationException.of(e);
             throw new MoveException(

@@ -41,21 +41,21 @@ final class ReplicaComparator {
     private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
 
     private final NodeClientFactory nodes;
-    private final Function<byte[], List<Server>> inSyncHolders;
+    private final Function<byte[], List<Server>> inSyncServers;
 
     /** The copies of each mismatched key, starting with the primary's. */
     private final Map<Value.Text, List<Copy>> suspects = new LinkedHashMap<>();
 
-    private long remainingMemory = MAX_BYTES;
+    private long remainingBytes = MAX_BYTES;
     private long compared;
     private long unconfirmed;
 
     private record Copy(Server server, ValueDigest content) {}
 
-    /** Creates a comparator. {@code inSyncHolders} returns a key's in-sync servers, starting with the primary. */
-    ReplicaComparator(NodeClientFactory nodes, Function<byte[], List<Server>> inSyncHolders) {
+    /** Creates a comparator. {@code inSyncServers} returns a key's in-sync servers, starting with the primary. */
+    ReplicaComparator(NodeClientFactory nodes, Function<byte[], List<Server>> inSyncServers) {
         this.nodes = nodes;
-        this.inSyncHolders = inSyncHolders;
+        this.inSyncServers = inSyncServers;
     }
 
     /**
@@ -65,10 +65,10 @@ final class ReplicaComparator {
     void add(Server server, List<byte[]> keys) {
         Map<Server, List<byte[]>> byPrimary = new HashMap<>();
         for (byte[] key : keys) {
-            List<Server> holders = inSyncHolders.apply(key);
-            if (holders.size() > 1 && holders.contains(server) && !suspects.containsKey(new Value.Text(key))) {
+            List<Server> servers = inSyncServers.apply(key);
+            if (servers.size() > 1 && servers.contains(server) && !suspects.containsKey(new Value.Text(key))) {
                 byPrimary
-                        .computeIfAbsent(holders.get(0), absent -> new ArrayList<>())
+                        .computeIfAbsent(servers.get(0), absent -> new ArrayList<>())
                         .add(key);
             }
         }
@@ -90,8 +90,8 @@ final class ReplicaComparator {
     }
 
     private void addSuspect(Value.Text key, List<Copy> copies) {
-        remainingMemory -= key.bytes().length + KEY_OVERHEAD_BYTES;
-        if (remainingMemory >= 0) {
+        remainingBytes -= key.bytes().length + KEY_OVERHEAD_BYTES;
+        if (remainingBytes >= 0) {
             suspects.put(key, copies);
         } else {
             unconfirmed++;
@@ -99,7 +99,7 @@ final class ReplicaComparator {
     }
 
     /** Rechecks the mismatches. Call this after the scan. */
-    void confirm() {
+    void recheckMismatches() {
         for (int recheck = 0; recheck < RECHECKS && !suspects.isEmpty(); recheck++) {
             nodes.delay(RECHECK_DELAY.toNanos()).join();
             Set<Value.Text> unchanged = new HashSet<>();
@@ -122,31 +122,34 @@ final class ReplicaComparator {
         }
     }
 
-    /** Reads the keys from all their holders concurrently, skipping failed servers, and returns those that differ. */
+    /**
+     * Reads the keys from all their in-sync servers concurrently, skipping failed servers, and returns the keys whose
+     * copies differ.
+     */
     private Map<Value.Text, List<Copy>> findMismatches(
             Collection<Value.Text> keys,
             BiFunction<AsyncNodeClient, List<byte[]>, CompletableFuture<List<ValueDigest>>> reader) {
         Map<Server, List<byte[]>> byServer = new HashMap<>();
         for (Value.Text key : keys) {
-            inSyncHolders
+            inSyncServers
                     .apply(key.bytes())
                     .forEach(server -> byServer.computeIfAbsent(server, absent -> new ArrayList<>())
                             .add(key.bytes()));
         }
         Map<Server, CompletableFuture<List<ValueDigest>>> reads = new HashMap<>();
         byServer.forEach((server, serverKeys) -> server.runIfAvailable(() ->
-                reads.put(server, nodes.inLoop(() -> reader.apply(server.client.async(), serverKeys)))));
+                reads.put(server, nodes.runOnEventLoop(() -> reader.apply(server.client.async(), serverKeys)))));
         Map<Server, Iterator<ValueDigest>> replies = new HashMap<>();
         reads.forEach((server, read) -> server.runIfAvailable(
                 () -> replies.put(server, server.client.await("EVAL", read).iterator())));
         Map<Value.Text, List<Copy>> mismatches = new LinkedHashMap<>();
         for (Value.Text key : keys) {
-            List<Copy> copies = inSyncHolders.apply(key.bytes()).stream()
+            List<Copy> copies = inSyncServers.apply(key.bytes()).stream()
                     .filter(replies::containsKey)
                     .map(server -> new Copy(
                             server, Objects.requireNonNull(replies.get(server)).next()))
                     .toList();
-            if (!ValueDigest.agree(copies.stream().map(Copy::content).toList())) {
+            if (!ValueDigest.allEqual(copies.stream().map(Copy::content).toList())) {
                 mismatches.put(key, copies);
             }
         }

@@ -56,12 +56,12 @@ public final class StrayKeyRemoval {
     /**
      * Checks all servers, asks for confirmation, checks them again, and deletes the keys. May be called only once.
      *
-     * @param consent called only if the first check passes
+     * @param confirmation called only if the first check passes
      */
-    public Outcome run(BooleanSupplier consent) {
+    public Outcome run(BooleanSupplier confirmation) {
         try {
             checkAll();
-            if (consent.getAsBoolean()) {
+            if (confirmation.getAsBoolean()) {
                 checkAll();
                 servers.stream().filter(server -> server.problem == null).forEach(this::clean);
             }
@@ -79,7 +79,7 @@ public final class StrayKeyRemoval {
                     + "), because stray keys may be the copies of a running move: wait for the move to finish");
         }
         if (revision.storedReplicas() == 1) {
-            requireNoCopies(topology);
+            requireNoClientReplicas(topology);
         }
         for (Server server : servers.stream().filter(Server::isActive).toList()) {
             if (server.problem != null) {
@@ -95,7 +95,7 @@ public final class StrayKeyRemoval {
     }
 
     /** Fails if clients may keep their own replicas, which would look like stray keys. Moves use this check too. */
-    public static void requireNoCopies(Topology topology) {
+    public static void requireNoClientReplicas(Topology topology) {
         if (topology.replicas() > 1) {
             throw new MoveException("the topology has replicas: " + topology.replicas()
                     + " without replication, so stray keys may be copies: run clockwise move --replicas "
@@ -109,7 +109,7 @@ public final class StrayKeyRemoval {
     public static void requirePrimary(Node node, String role) {
         if (!role.equals("master")) {
             throw new MoveException("node " + node.quotedId()
-                    + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
+                    + " is a replica, so deletes on another node may propagate to it: set its address to a primary");
         }
     }
 
@@ -120,12 +120,12 @@ public final class StrayKeyRemoval {
         }
     }
 
-    /** Checks a server's fence and its connected routers, and returns the routers. */
+    /** Checks a server's fence (its minimum topology version) and its connected routers, and returns the routers. */
     private List<Presence> check(Server server) {
-        long fence = server.client.fence();
+        long fence = server.client.readFence();
         if (fence > revision.version()) {
             throw new MoveException(name(server) + " is fenced at version " + fence + ", and the topology has version "
-                    + revision.version() + ": name the newest one");
+                    + revision.version() + ": use the newest topology");
         }
         List<Presence> routers = Presence.parseAll(server.client.clients());
         if (routers.isEmpty() && server.isActive() && !trusted) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * the source, and Redis on the target.
  */
 final class AtomicMigration {
-    /** Large, because each migration forks the source. */
+    /** Maximum number of slots per migration. The limit is high because each migration forks the source. */
     private static final int MAX_SLOTS_PER_MIGRATION = 1024;
 
     private static final int MAX_CANCEL_ATTEMPTS = 60;
@@ -35,7 +35,7 @@ final class AtomicMigration {
     private final Map<String, String> commands = new HashMap<>();
 
     /** The pairs of source and target ids that have fallen back to {@code MIGRATE}. */
-    private final Set<String> abandoned = new HashSet<>();
+    private final Set<String> fallbackPairs = new HashSet<>();
 
     private final TransferRetries retries;
 
@@ -45,18 +45,21 @@ final class AtomicMigration {
         retries = new TransferRetries(cluster.clock());
     }
 
-    /** Returns whether both servers have the same kind of atomic migration, and allow it. It may still fail. */
+    /**
+     * Returns whether both servers support and permit the same atomic migration command. A migration may still fail.
+     */
     static boolean isSupported(ClusterClient cluster, String source, String target) {
         String command = detectCommand(cluster, source);
         return !command.isEmpty()
                 && command.equals(detectCommand(cluster, target))
-                && !(command.equals(VALKEY_COMMAND) && cluster.denies(source, "CLUSTER MIGRATESLOTS x x x x x"));
+                && !(command.equals(VALKEY_COMMAND)
+                        && cluster.isCommandDenied(source, "CLUSTER MIGRATESLOTS x x x x x"));
     }
 
     boolean isPossible(ClusterMember source, ClusterMember target) {
         return !command(source).isEmpty()
                 && command(source).equals(command(target))
-                && !abandoned.contains(source.id() + target.id());
+                && !fallbackPairs.contains(source.id() + target.id());
     }
 
     private String command(ClusterMember node) {
@@ -65,8 +68,8 @@ final class AtomicMigration {
 
     private static String detectCommand(ClusterClient cluster, String server) {
         return Stream.of(VALKEY_COMMAND, REDIS_COMMAND)
-                .filter(name ->
-                        !cluster.denies(server, statusCommand(name)) && !cluster.denies(server, "COMMAND INFO " + name))
+                .filter(name -> !cluster.isCommandDenied(server, statusCommand(name))
+                        && !cluster.isCommandDenied(server, "COMMAND INFO " + name))
                 .filter(name -> ClusterClient.list(cluster.execute(server, "COMMAND INFO " + name)).stream()
                         .anyMatch(Value.Values.class::isInstance))
                 .findFirst()
@@ -78,8 +81,8 @@ final class AtomicMigration {
     }
 
     /**
-     * Moves a prefix of these slots. After a permanent or repeated failure, {@link #isPossible} returns false for the
-     * pair.
+     * Moves the first batch of the given slots. After a permanent or repeated failure, {@link #isPossible} returns
+     * false for this source and target.
      */
     void move(ClusterMember source, ClusterMember target, List<Integer> slots, Consumer<String> notes) {
         try {
@@ -88,7 +91,7 @@ final class AtomicMigration {
             if (e.isRetryable() && retries.failures(source, target) < MAX_ATTEMPTS) {
                 throw e;
             }
-            abandoned.add(source.id() + target.id());
+            fallbackPairs.add(source.id() + target.id());
             notes.accept("falling back to MIGRATE: " + e.getMessage());
         }
     }
@@ -109,15 +112,15 @@ final class AtomicMigration {
         String ranges =
                 String.join(" ", SlotTransfer.ranges(slots.subList(0, size))).replace('-', ' ');
         boolean valkey = command(source).equals(VALKEY_COMMAND);
-        ClusterMember driver = valkey ? source : target;
+        ClusterMember initiator = valkey ? source : target;
         cluster.execute(
-                driver.server(),
+                initiator.server(),
                 valkey
                         ? "CLUSTER MIGRATESLOTS SLOTSRANGE " + ranges + " NODE " + target.id()
                         : "CLUSTER MIGRATION IMPORT " + ranges);
-        awaitIdle(driver);
-        Map<String, Value> last = tasks(driver).stream()
-                .filter(AtomicMigration::isDriven)
+        awaitIdle(initiator);
+        Map<String, Value> last = tasks(initiator).stream()
+                .filter(AtomicMigration::isInitiator)
                 .findFirst()
                 .orElse(Map.of());
         if (Set.of("success", "completed").contains(field(last, "state"))) {
@@ -130,7 +133,10 @@ final class AtomicMigration {
         }
     }
 
-    /** Waits until a node runs no migration, canceling them if the move is stopped. Returns whether any was running. */
+    /**
+     * Waits until no migration is running on a node, and cancels its migrations if the move is stopped. Returns whether
+     * a migration was running.
+     */
     boolean awaitIdle(ClusterMember node) {
         boolean found = false;
         int cancels = 0;
@@ -158,14 +164,15 @@ final class AtomicMigration {
         if (command(node).equals(REDIS_COMMAND)
                 && !tasks.isEmpty()
                 && field(tasks.get(0), "state").equals("failed")) {
-            // A target would retry for ever, and a source would refuse CLUSTER SETSLOT.
+            // Cancel the failed task. Otherwise a target would retry forever, and a source would reject CLUSTER
+            // SETSLOT.
             cluster.execute(node.server(), "CLUSTER MIGRATION CANCEL ID " + field(tasks.get(0), "id"));
         }
-        return tasks.stream().anyMatch(task -> isDriven(task) && !FINAL_STATES.contains(field(task, "state")));
+        return tasks.stream().anyMatch(task -> isInitiator(task) && !FINAL_STATES.contains(field(task, "state")));
     }
 
-    /** Returns whether the node that reports a task drives it. Valkey writes the operation in upper case. */
-    private static boolean isDriven(Map<String, Value> task) {
+    /** Returns whether the reporting node started the task: an EXPORT in Valkey, or an import in Redis. */
+    private static boolean isInitiator(Map<String, Value> task) {
         return Set.of("EXPORT", "import").contains(field(task, "operation"));
     }
 

@@ -37,7 +37,9 @@ import java.util.stream.Stream;
  * A blocking client for the nodes of one Redis Cluster. Failures are thrown as {@link MoveException}. Not thread-safe.
  */
 public final class ClusterClient {
-    /** Short, so that the mover notices the failover of an unresponsive node. */
+    /**
+     * The default reply timeout. It is short, so that the mover detects the failover of an unresponsive node quickly.
+     */
     static final int REPLY_TIMEOUT_SECONDS = 3;
 
     /** The reply timeout for the transfer of a large key. */
@@ -54,7 +56,7 @@ public final class ClusterClient {
     private final NodeClientFactory nodes;
     private final Map<String, AsyncNodeClient> clients = new HashMap<>();
     private List<ClusterMember> members = List.of();
-    private List<String> formerMembers = List.of();
+    private List<String> fallbackSeeds = List.of();
     private String clientName = "";
     private EndpointType endpointType = EndpointType.IP;
 
@@ -89,7 +91,7 @@ public final class ClusterClient {
 
     /** Sets the servers to try if no seed is a member, for example because a move has removed the seeds. */
     public void addFallbackSeeds(Collection<String> servers) {
-        formerMembers = List.copyOf(servers);
+        fallbackSeeds = List.copyOf(servers);
     }
 
     MoverClock clock() {
@@ -100,7 +102,10 @@ public final class ClusterClient {
         return address;
     }
 
-    /** Returns the address at which other nodes reach a member. Only a node that has met no other has no IP address. */
+    /**
+     * Returns the host at which other nodes reach a member. Falls back to the mover's address for it if the member has
+     * not joined a cluster and so reports no IP address.
+     */
     String peerHost(ClusterMember member) {
         return member.ip().isEmpty()
                 ? NodeAddress.of(address.node(member.server())).host()
@@ -139,7 +144,7 @@ public final class ClusterClient {
     public ClusterSnapshot settledSnapshot(Collection<String> extraServers) {
         long start = clock.nanoTime();
         ClusterSnapshot snapshot = snapshot(extraServers);
-        while (!(snapshot.problems().isEmpty() && snapshot.disagreeing().isEmpty())
+        while (!(snapshot.problems().isEmpty() && snapshot.disagreeingServers().isEmpty())
                 && clock.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
             clock.sleep(Duration.ofMillis(100));
             snapshot = snapshot(extraServers);
@@ -153,14 +158,14 @@ public final class ClusterClient {
                 && !(member.hasFailed() && member.slots().isEmpty());
     }
 
-    /** Chooses the cluster and its endpoint type as a router does. */
+    /** Fetches the initial view, selecting the cluster and its endpoint type in the same way as a router. */
     private ClusterView firstView(Map<String, String> errors) {
-        for (List<String> servers : List.of(address.seeds(), formerMembers)) {
+        for (List<String> servers : List.of(address.seeds(), fallbackSeeds)) {
             Map<String, ClusterView> views = new LinkedHashMap<>();
             fetchViews(servers, views, errors);
             views.values().removeIf(view -> view.owners().isEmpty());
             if (!views.isEmpty()) {
-                String server = ClusterIdentity.elect(address, views);
+                String server = ClusterIdentity.selectSeed(address, views);
                 endpointType =
                         EndpointType.of(send(server, encode("CLUSTER SLOTS")), NodeAddress.of(address.node(server)));
                 return address.parseView(
@@ -271,8 +276,11 @@ public final class ClusterClient {
         }
     }
 
-    /** Sends a command, and returns whether the server forbids or lacks it. A denied key does not count. */
-    boolean denies(String server, String command) {
+    /**
+     * Sends a command, and returns whether the server forbids or does not support it. ACL errors about key access are
+     * ignored.
+     */
+    boolean isCommandDenied(String server, String command) {
         Value reply = send(server, encode(command));
         return isDenied(reply) && !reply.toString().contains("to access");
     }

@@ -30,7 +30,7 @@ final class ClusterMembership {
                 .filter(ClusterMember::isPrimary)
                 .filter(member -> member.slotCount() > 0
                         || snapshot.views().stream()
-                                .allMatch(view -> view.withId(member.id())
+                                .allMatch(view -> view.findMember(member.id())
                                         .filter(ClusterMember::isPrimary)
                                         .isPresent()))
                 .isPresent();
@@ -65,7 +65,7 @@ final class ClusterMembership {
         met.add(server);
         for (ClusterView other : snapshot.views()) {
             ClusterMember member = other.self();
-            if (other.withId(view.self().id()).isEmpty()) {
+            if (other.findMember(view.self().id()).isEmpty()) {
                 cluster.execute(
                         server,
                         "CLUSTER MEET " + cluster.peerHost(member) + " " + member.port() + " " + member.busPort());
@@ -101,7 +101,7 @@ final class ClusterMembership {
         }
         for (ClusterView view : others) {
             ids.stream()
-                    .filter(id -> view.withId(id).isPresent())
+                    .filter(id -> view.findMember(id).isPresent())
                     .forEach(id -> cluster.execute(view.self().server(), "CLUSTER FORGET " + id));
         }
         if (snapshot.viewOf(server).filter(snapshot::knowsMembers).isPresent()) {

@@ -18,11 +18,11 @@ final class ClusterMoveLock {
     private final String name;
 
     /** A connection of another mover. */
-    record Client(String server, long id, String address, boolean cancels) {}
+    record Client(String server, long id, String address, boolean isCanceling) {}
 
-    ClusterMoveLock(ClusterClient cluster, boolean cancels) {
+    ClusterMoveLock(ClusterClient cluster, boolean isCanceling) {
         this.cluster = cluster;
-        name = (cancels ? CANCEL_NAME_PREFIX : MOVER_NAME_PREFIX) + UUID.randomUUID();
+        name = (isCanceling ? CANCEL_NAME_PREFIX : MOVER_NAME_PREFIX) + UUID.randomUUID();
         cluster.setClientName(name);
     }
 
@@ -40,7 +40,10 @@ final class ClusterMoveLock {
         return others;
     }
 
-    /** Kills the connections of movers whose machines have died. A live mover reconnects, sees this one, and exits. */
+    /**
+     * Kills the connections of other movers, which may be left over from a dead machine. A live mover reconnects,
+     * detects this mover, and exits.
+     */
     void disconnect(List<Client> clients) {
         clients.forEach(client -> cluster.execute(client.server(), "CLIENT KILL ID " + client.id()));
     }

@@ -52,7 +52,10 @@ public final class ClusterMover {
             Duration duration,
             @Nullable String problem) {}
 
-    /** The maximum is low because a failover hides the moved keys of an open slot until the next round. */
+    /**
+     * Backoff between rounds without progress. The maximum is low because, after a failover, the moved keys of a partly
+     * migrated slot are inaccessible until the next round.
+     */
     private static final Backoff ROUND_BACKOFF = Backoff.ofMillis(25, 400);
 
     private final ClusterClient cluster;
@@ -61,7 +64,7 @@ public final class ClusterMover {
     private final KeyMigration keyMigration;
     private final AtomicMigration atomic;
     private final ClusterMembership membership;
-    private final ClusterMoveLock otherMovers;
+    private final ClusterMoveLock moveLock;
     private final boolean cancelOnly;
     private final Set<String> reportedNotices = new HashSet<>();
 
@@ -70,7 +73,7 @@ public final class ClusterMover {
     /** The servers that are checked for a {@code move --cancel} process. */
     private List<String> cancelWatchServers = List.of();
 
-    private boolean exclusive;
+    private boolean lockHeld;
     private int idleRounds;
 
     private ClusterMover(
@@ -84,12 +87,12 @@ public final class ClusterMover {
         this.goal = goal;
         this.listener = listener;
         this.cancelOnly = cancelOnly;
-        otherMovers = new ClusterMoveLock(cluster, cancelOnly);
+        moveLock = new ClusterMoveLock(cluster, cancelOnly);
         throttle = new SlotMoveThrottle(
                 cluster.clock(),
                 limits,
                 bytesPerKey,
-                () -> otherMovers.findOthers(cancelWatchServers).stream().anyMatch(ClusterMoveLock.Client::cancels),
+                () -> moveLock.findOthers(cancelWatchServers).stream().anyMatch(ClusterMoveLock.Client::isCanceling),
                 listener::onProgress);
         keyMigration = new KeyMigration(cluster, throttle);
         atomic = new AtomicMigration(cluster, throttle);
@@ -119,9 +122,9 @@ public final class ClusterMover {
      * @param force whether to disconnect other movers
      * @throws MoveException if another mover is running
      */
-    public void claim(ClusterSnapshot snapshot, boolean force) {
+    public void acquireLock(ClusterSnapshot snapshot, boolean force) {
         if (force) {
-            otherMovers.disconnect(otherMovers.findOthers(snapshot.owners()));
+            moveLock.disconnect(moveLock.findOthers(snapshot.owners()));
         }
         if (!cancelOnly) {
             requireNoOtherMover(snapshot);
@@ -129,8 +132,8 @@ public final class ClusterMover {
     }
 
     private void requireNoOtherMover(ClusterSnapshot snapshot) {
-        List<ClusterMoveLock.Client> found = otherMovers.findOthers(snapshot.owners());
-        if (!cancelOnly && found.stream().anyMatch(ClusterMoveLock.Client::cancels)) {
+        List<ClusterMoveLock.Client> found = moveLock.findOthers(snapshot.owners());
+        if (!cancelOnly && found.stream().anyMatch(ClusterMoveLock.Client::isCanceling)) {
             stop();
         } else if (!found.isEmpty()) {
             String message = "another move of this cluster is running, from "
@@ -138,7 +141,7 @@ public final class ClusterMover {
                     + ": wait for it, or stop it with --cancel (and --force if its machine is down)";
             throw cancelOnly ? MoveException.retryable(message) : new MoveException(message);
         }
-        exclusive = true;
+        lockHeld = true;
     }
 
     /** Stops the move after the current slot. Slots that have moved stay on their new owners. */
@@ -148,22 +151,22 @@ public final class ClusterMover {
 
     /** Runs until the goal is reached, the move is stopped, or nothing has moved for 90 s. */
     public Result run() {
-        long start = cluster.clock().nanoTime();
-        StallDetector stallDetector = new StallDetector(start);
+        long startNanos = cluster.clock().nanoTime();
+        StallDetector stallDetector = new StallDetector(startNanos);
         while (true) {
             long workBefore = throttle.slots() + throttle.keys();
             String error = "the nodes accept the migration commands but make no progress";
             try {
                 Optional<Status> status = runRound();
                 if (status.isPresent()) {
-                    return result(status.get(), start, null);
+                    return result(status.get(), startNanos, null);
                 }
             } catch (MoveException e) {
                 error = String.valueOf(e.getMessage());
                 if (!e.isRetryable()) {
-                    return result(Status.FAILED, start, error);
+                    return result(Status.FAILED, startNanos, error);
                 }
-                exclusive = false;
+                lockHeld = false;
             }
             idleRounds = throttle.slots() + throttle.keys() == workBefore ? idleRounds + 1 : 0;
             if (idleRounds > 0) {
@@ -172,7 +175,7 @@ public final class ClusterMover {
             stallDetector.afterRound(
                     cluster.clock().nanoTime(), throttle.slots() + throttle.keys(), throttle.wasStopped());
             if (stallDetector.hasTimedOut()) {
-                return result(Status.FAILED, start, error);
+                return result(Status.FAILED, startNanos, error);
             }
             if (stallDetector.shouldWarn()) {
                 noticeOnce("waiting: " + error);
@@ -180,12 +183,12 @@ public final class ClusterMover {
         }
     }
 
-    private Result result(Status status, long start, @Nullable String error) {
+    private Result result(Status status, long startNanos, @Nullable String error) {
         return new Result(
                 status,
                 throttle.slots(),
                 throttle.keys(),
-                Duration.ofNanos(cluster.clock().nanoTime() - start),
+                Duration.ofNanos(cluster.clock().nanoTime() - startNanos),
                 error);
     }
 
@@ -196,7 +199,7 @@ public final class ClusterMover {
         }
         goal = goal.withReplicasIn(snapshot);
         cancelWatchServers = snapshot.owners().subList(0, 1);
-        if (!exclusive) {
+        if (!lockHeld) {
             requireNoOtherMover(snapshot);
         }
         if (!snapshot.openSlots().isEmpty()) {
@@ -220,9 +223,9 @@ public final class ClusterMover {
             membership.join(joining.get(0), snapshot);
         } else if (!transfers.isEmpty()) {
             transfer(transfers.get(0), snapshot);
-        } else if (!snapshot.disagreeing().isEmpty()) {
+        } else if (!snapshot.disagreeingServers().isEmpty()) {
             throw MoveException.retryable(
-                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeing(), 3));
+                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeingServers(), 3));
         } else if (!leaving.isEmpty()) {
             noticeOnce(leaving.get(0) + " leaves the cluster");
             membership.leave(leaving.get(0), snapshot);
@@ -270,7 +273,10 @@ public final class ClusterMover {
         }
     }
 
-    /** Loads the libraries that the target lacks. Redis 6.2 has none, and answers with an error. */
+    /**
+     * Loads the function libraries that the target lacks. Redis 6.2 does not support functions, so its error counts as
+     * an empty list.
+     */
     private void copyFunctions(ClusterMember source, ClusterMember target) {
         Map<String, Value> missing = libraries(source);
         missing.keySet().removeAll(libraries(target).keySet());

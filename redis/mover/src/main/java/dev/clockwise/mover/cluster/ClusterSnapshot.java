@@ -90,14 +90,14 @@ public final class ClusterSnapshot {
     }
 
     /** Returns the slots that no reachable node claims. */
-    public List<Integer> uncovered() {
+    public List<Integer> uncoveredSlots() {
         Set<String> serving = primaries().stream().map(ClusterMember::id).collect(Collectors.toSet());
         return slots(
                 slot -> owners[slot] == null || !serving.contains(owner(slot).id()));
     }
 
     /** Returns the servers whose view of slot ownership differs from the owners' own claims. */
-    public List<String> disagreeing() {
+    public List<String> disagreeingServers() {
         return views.stream()
                 .filter(view -> !agrees(view))
                 .map(view -> view.self().server())
@@ -173,11 +173,11 @@ public final class ClusterSnapshot {
 
     /** Returns the member at an address, even if the cluster lists it under another address. */
     Optional<ClusterMember> member(String server) {
-        return viewOf(server).flatMap(view -> withId(view.self().id()));
+        return viewOf(server).flatMap(view -> findMember(view.self().id()));
     }
 
     /** Returns the member with an id, according to its own view. */
-    Optional<ClusterMember> withId(String id) {
+    Optional<ClusterMember> findMember(String id) {
         return views.stream()
                 .map(ClusterView::self)
                 .filter(member -> member.id().equals(id))
@@ -188,7 +188,7 @@ public final class ClusterSnapshot {
     boolean knowsMembers(ClusterView view) {
         return members.stream()
                 .anyMatch(member -> !member.id().equals(view.self().id())
-                        && view.withId(member.id()).isPresent());
+                        && view.findMember(member.id()).isPresent());
     }
 
     /**

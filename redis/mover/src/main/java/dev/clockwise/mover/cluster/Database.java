@@ -71,8 +71,8 @@ record Database(ClusterClient cluster, String server, int index) {
                 .toString();
     }
 
-    /** Returns why a target cannot take the keys of this database, if it lacks the database. */
-    Optional<String> missingAt(String target) {
+    /** Returns an error message if this database cannot be selected on the target. */
+    Optional<String> checkAvailableOn(String target) {
         if (index == 0) {
             return Optional.empty();
         }
@@ -81,7 +81,7 @@ record Database(ClusterClient cluster, String server, int index) {
                 .get(0);
         return ClusterClient.isDenied(reply) || reply.toString().startsWith("ERR")
                 ? Optional.of(server + " has keys in database " + index + ", which " + target + " refuses (" + reply
-                        + "): give it the same cluster-databases and permissions")
+                        + "): set the same cluster-databases and permissions on both")
                 : Optional.empty();
     }
 

@@ -11,14 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves slots key by key, by {@code CLUSTER SETSLOT} and {@code MIGRATE}, and closes slots that were left open. */
+/**
+ * Moves slots key by key with {@code CLUSTER SETSLOT} and {@code MIGRATE}, and closes slots that were left open (in the
+ * MIGRATING or IMPORTING state).
+ */
 final class KeyMigration {
     /** A batch of this many small keys blocks the source for about a millisecond. */
     private static final int KEYS_PER_BATCH = 100;
 
     private static final int SLOTS_PER_ROUND = 512;
 
-    /** The keys of a slot can only be listed in one reply, which blocks the source. */
+    /**
+     * Maximum number of keys that are checked per slot. They must be listed in a single reply, which blocks the source.
+     */
     private static final int MAX_CHECKED_KEYS = 1_000_000;
 
     private final ClusterClient cluster;
@@ -31,7 +36,7 @@ final class KeyMigration {
         retries = new TransferRetries(cluster.clock());
     }
 
-    /** Moves the first few of these slots. */
+    /** Moves up to {@link #SLOTS_PER_ROUND} of the given slots. */
     void move(ClusterMember source, ClusterMember target, List<Integer> slots) {
         List<Integer> batch = slots.subList(0, Math.min(SLOTS_PER_ROUND, slots.size()));
         requireEpoch(source, target);
@@ -54,7 +59,10 @@ final class KeyMigration {
         }
     }
 
-    /** Checks a slot before it opens. A key that has left cannot return, because a migrating source accepts no new keys. */
+    /**
+     * Checks that a slot's keys can be migrated before opening the slot. Migrated keys cannot be moved back, because a
+     * migrating source accepts no new keys.
+     */
     private void requireMovable(int slot, ClusterMember source, ClusterMember target, KeySender sender) {
         long bytes = 0;
         for (Database database : Database.inUse(cluster, source.server())) {
@@ -74,14 +82,14 @@ final class KeyMigration {
     }
 
     /**
-     * Waits for the target to see the source's config epoch. Otherwise it would pick a lower one, and the cluster would
-     * revert the move and lose the keys.
+     * Throws a retryable failure until the target has seen the source's config epoch. Otherwise the target would pick a
+     * lower epoch, and the cluster would revert the move and lose the keys.
      */
     private void requireEpoch(ClusterMember source, ClusterMember target) {
-        long needed = cluster.info(source.server(), "CLUSTER INFO").number("cluster_my_epoch");
+        long sourceEpoch = cluster.info(source.server(), "CLUSTER INFO").number("cluster_my_epoch");
         InfoReply targetInfo = cluster.info(target.server(), "CLUSTER INFO");
-        if (targetInfo.number("cluster_current_epoch") < needed
-                || Long.toString(needed).equals(targetInfo.text("cluster_my_epoch"))) {
+        if (targetInfo.number("cluster_current_epoch") < sourceEpoch
+                || Long.toString(sourceEpoch).equals(targetInfo.text("cluster_my_epoch"))) {
             throw MoveException.retryable(target.server() + " has not caught up with the epoch of " + source.server());
         }
     }
@@ -114,14 +122,17 @@ final class KeyMigration {
         if (!keys.isEmpty()) {
             requirePrimary(database.server(), replies.get(1));
             // If its SELECT failed, MIGRATE would write the keys to another database.
-            database.missingAt(target.server()).ifPresent(error -> {
+            database.checkAvailableOn(target.server()).ifPresent(error -> {
                 throw new MoveException(error);
             });
         }
         return keys;
     }
 
-    /** A source that has become a replica may be empty while it loads, so its role is read after the keys. */
+    /**
+     * Fails if the source has become a replica, which may appear empty while it is loading. The role must be read after
+     * the keys.
+     */
     private static void requirePrimary(String source, Value role) {
         if (!role.toString().startsWith("[master")) {
             throw MoveException.retryable(source + " has become a replica");
@@ -134,24 +145,24 @@ final class KeyMigration {
         Optional<String> peer = migrationState(slot, owner, snapshot)
                 .filter(state -> !state.importing())
                 .map(ClusterView.OpenSlot::peerId);
-        List<ClusterMember> holders = new ArrayList<>();
+        List<ClusterMember> nodesWithKeys = new ArrayList<>();
         for (ClusterMember other : snapshot.primaries()) {
             if (!other.equals(owner) && resetAndCheckForKeys(slot, other, snapshot)) {
-                holders.add(other);
+                nodesWithKeys.add(other);
             }
         }
-        if (holders.isEmpty()) {
+        if (nodesWithKeys.isEmpty()) {
             peer.ifPresent(id -> requireNotLost(slot, id, snapshot, goal));
             setSlot(owner, slot, "STABLE");
             return;
         }
-        ClusterMember target = holders.get(0);
+        ClusterMember target = nodesWithKeys.get(0);
         // The owner can be unaware of migrated keys only after a source failover, in which case IMPORTING still names
         // the old source.
         boolean failedOver = migrationState(slot, target, snapshot)
                 .filter(state -> state.importing() && !state.peerId().equals(owner.id()))
                 .isPresent();
-        if (holders.size() > 1 || (peer.isEmpty() && !failedOver)) {
+        if (nodesWithKeys.size() > 1 || (peer.isEmpty() && !failedOver)) {
             throw strayKeysError(slot, owner, target);
         }
         setSlot(owner, slot, "MIGRATING " + target.id());
@@ -161,8 +172,8 @@ final class KeyMigration {
     }
 
     /**
-     * Clears a node's migration state if it has no keys of the slot, and returns whether it has any. Counts again
-     * afterward, in case of a concurrent write.
+     * Returns whether a node has keys of the slot, and clears its migration state if it does not. The keys are counted
+     * again afterward, in case of a concurrent write.
      */
     private boolean resetAndCheckForKeys(int slot, ClusterMember node, ClusterSnapshot snapshot) {
         if (migrationState(slot, node, snapshot).isPresent()) {
@@ -179,10 +190,10 @@ final class KeyMigration {
     private static void requireNotLost(int slot, String targetId, ClusterSnapshot snapshot, SlotGoal goal) {
         String owner = snapshot.owner(slot).server();
         String target = snapshot.viewOf(owner)
-                .flatMap(view -> view.withId(targetId))
+                .flatMap(view -> view.findMember(targetId))
                 .map(ClusterMember::server)
                 .orElse(targetId);
-        if (snapshot.withId(targetId).isEmpty()
+        if (snapshot.findMember(targetId).isEmpty()
                 && goal.primary(target, snapshot).equals(target)) {
             throw MoveException.retryable("slot " + slot + " is being migrated to " + target
                     + ", which does not answer: restart it, or abandon the keys that it has with CLUSTER SETSLOT "
@@ -202,14 +213,14 @@ final class KeyMigration {
         return Database.totalCounts(cluster, node.server(), List.of(slot))[0];
     }
 
-    private MoveException strayKeysError(int slot, ClusterMember owner, ClusterMember holder) {
-        List<String> names = Database.inUse(cluster, holder.server()).stream()
+    private MoveException strayKeysError(int slot, ClusterMember owner, ClusterMember nodeWithKeys) {
+        List<String> names = Database.inUse(cluster, nodeWithKeys.server()).stream()
                 .flatMap(database -> database.keys(List.of(slot), 3).stream()
                         .map(key -> Formatting.quoted(key.toString()) + " in database " + database.index()))
                 .limit(3)
                 .toList();
         return new MoveException(
-                holder.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
+                nodeWithKeys.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
                         + ", but " + owner.server()
                         + " owns that slot: they may be stale, so see docs/reference/redis-cluster.md on whether to delete or keep them");
     }

@@ -40,19 +40,21 @@ final class KeySender {
                 cluster.setting(source.server(), "cluster-node-timeout").orElse("15000");
         timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, Long.parseLong(nodeTimeout) / 2);
         ports = candidatePorts();
-        // A node that has restarted at a new IP address may still report its old one, so the source's view decides.
+        // Use the source's view of the target's address, because a node that has restarted at a new IP address may
+        // still report its old address.
         ClusterView view = cluster.address()
                 .parseView(
                         source.server(),
                         cluster.execute(source.server(), "CLUSTER NODES").toString(),
                         EndpointType.IP);
         host = cluster.peerHost(
-                view.withId(target.id()).filter(ClusterMember::hasAddress).orElse(target));
+                view.findMember(target.id()).filter(ClusterMember::hasAddress).orElse(target));
     }
 
     /**
-     * {@code MIGRATE} follows {@code tls-cluster}, but the port in {@code CLUSTER NODES} follows the mover's connection. If the
-     * setting is hidden, the TLS port comes first: it rejects plain text at once, while a plain port lets a handshake time out.
+     * Returns the target ports to try. {@code MIGRATE} uses TLS according to {@code tls-cluster}, whereas the port in
+     * {@code CLUSTER NODES} depends on the mover's connection. If the setting cannot be read, the TLS port is tried
+     * first: it rejects plaintext immediately, whereas a TLS handshake on a plaintext port times out.
      */
     private List<String> candidatePorts() {
         List<String> fields = cluster.setting(source.server(), "tls-cluster")
@@ -101,7 +103,10 @@ final class KeySender {
         }
     }
 
-    /** Memory usage only approximates the serialized size, hence the margin. */
+    /**
+     * Returns whether a key is near or above the target's size limit. The margin is needed because memory usage only
+     * approximates the serialized size.
+     */
     private boolean isLarge(SizedKey key) {
         return key.bytes() > limit.bytes() / 4 * 3;
     }
@@ -117,7 +122,7 @@ final class KeySender {
         if (reply.toString().matches("(?s)IOERR.*|.*Protocol error.*")) {
             String failure =
                     "MIGRATE from " + source.server() + " to " + host + ":" + ports.get(0) + " fails (" + reply + "): ";
-            // Throws a retryable failure if the target is down, so that the key is not blamed for that.
+            // Throws a retryable failure if the target is down, so that the error is not attributed to the key's size.
             cluster.execute(target.server(), "CLUSTER INFO");
             if (!isLarge(key)) {
                 throw MoveException.retryable(

@@ -151,7 +151,7 @@ public record SlotGoal(
     }
 
     /** Serializes the goal as lines of text, without credentials. */
-    public List<String> lines() {
+    public List<String> toLines() {
         List<String> lines = new ArrayList<>(List.of("goal " + options));
         List<String> none = Collections.nCopies(ClusterView.SLOTS, "");
         SlotTransfer.between(none, before)
@@ -168,7 +168,7 @@ public record SlotGoal(
         return (start + " " + String.join(" ", rest)).strip();
     }
 
-    /** Parses the output of {@link #lines}, or returns empty if it is malformed. */
+    /** Parses the output of {@link #toLines}, or returns empty if it is malformed. */
     public static Optional<SlotGoal> parse(List<String> lines) {
         try {
             Map<String, List<String>> replicas = new TreeMap<>();

@@ -60,7 +60,7 @@ final class SlotMoveThrottle {
         stopped = true;
     }
 
-    /** Like {@link #isStopped}, but without contacting a server. */
+    /** Returns the stop flag. Unlike {@link #isStopped}, does not poll the servers for a cancel request. */
     boolean wasStopped() {
         return stopped;
     }

@@ -43,8 +43,8 @@ final class SlotPermissionCheck {
 
     private void probe(String server, boolean required, String... commands) {
         List<String> denied = Stream.of(commands)
-                .filter(command -> cluster.denies(server, command))
-                // A server without functions has none to copy.
+                .filter(command -> cluster.isCommandDenied(server, command))
+                // A server that does not support functions has no libraries to copy.
                 .filter(command -> !command.equals(FUNCTION_LIST)
                         || cluster.send(server, ClusterClient.encode(command))
                                 .toString()

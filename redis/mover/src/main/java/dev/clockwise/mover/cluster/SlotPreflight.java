@@ -39,10 +39,10 @@ public record SlotPreflight(
         List<PreflightFinding> findings = new ArrayList<>();
         goal.joining(snapshot)
                 .forEach(server -> checkJoiner(cluster, snapshot, server).ifPresent(findings::add));
-        if (!has(findings, PreflightFinding.Level.REFUSED)) {
+        if (!hasFinding(findings, PreflightFinding.Level.REFUSED)) {
             findings.addAll(SlotPermissionCheck.check(cluster, snapshot, goal));
         }
-        if (has(findings, PreflightFinding.Level.REFUSED)) {
+        if (hasFinding(findings, PreflightFinding.Level.REFUSED)) {
             findings.sort(Comparator.comparing(PreflightFinding::level));
             return new SlotPreflight(0, 0, false, List.of(), findings);
         }
@@ -76,7 +76,7 @@ public record SlotPreflight(
                 }
                 incomingBytes.merge(transfer.target(), bytes, Long::sum);
                 if (bytes > 0) {
-                    database.missingAt(transfer.target())
+                    database.checkAvailableOn(transfer.target())
                             .ifPresent(text -> findings.add(
                                     new PreflightFinding(PreflightFinding.Level.REFUSED, "databases", text)));
                 }
@@ -97,11 +97,11 @@ public record SlotPreflight(
     }
 
     /** Returns whether any finding has this level. */
-    public boolean has(PreflightFinding.Level level) {
-        return has(findings, level);
+    public boolean hasFinding(PreflightFinding.Level level) {
+        return hasFinding(findings, level);
     }
 
-    private static boolean has(List<PreflightFinding> findings, PreflightFinding.Level level) {
+    private static boolean hasFinding(List<PreflightFinding> findings, PreflightFinding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);
     }
 
@@ -110,7 +110,8 @@ public record SlotPreflight(
         ClusterView view = snapshot.viewOf(server).orElse(null);
         String reason;
         if (view == null) {
-            reason = snapshot.errorOf(server) + ": start it with cluster-enabled yes, and with the login of the others";
+            reason = snapshot.errorOf(server)
+                    + ": start it with cluster-enabled yes, and with the same credentials as the other nodes";
         } else if (view.self().slotCount() > 0 || (view.members().size() > 1 && !snapshot.knowsMembers(view))) {
             reason = server + " belongs to another cluster: name an empty server";
         } else if (view.self().isReplica()) {
@@ -187,7 +188,7 @@ public record SlotPreflight(
         String from = version(cluster, transfer.source());
         String to = version(cluster, transfer.target());
         int[] source = majorMinor(from);
-        // Valkey reads what Redis 7.2 writes. Later versions of the two have formats of their own.
+        // Valkey reads the DUMP format of Redis 7.2 and earlier. The formats of later versions are incompatible.
         boolean readable = from.startsWith("Valkey") == to.startsWith("Valkey")
                 ? Arrays.compare(source, majorMinor(to)) <= 0
                 : to.startsWith("Valkey") && Arrays.compare(source, new int[] {7, 2}) <= 0;
@@ -197,7 +198,7 @@ public record SlotPreflight(
                         PreflightFinding.Level.RISK,
                         "version",
                         transfer.target() + " runs " + to + ", and may not read the keys of " + transfer.source()
-                                + " with " + from + ": give it that version"));
+                                + " with " + from + ": run the same version on both"));
     }
 
     private static String version(ClusterClient cluster, String server) {

@@ -5,15 +5,17 @@ import java.util.concurrent.TimeUnit;
 /** Detects that a slot move has stopped making progress. Not thread-safe. */
 final class StallDetector {
     /**
-     * Long enough for a failover, which takes the node timeout (15 s by default), or four times that if the first
-     * election fails.
+     * Time without progress after which the move fails. It allows for a failover, which takes the node timeout (15 s by
+     * default), or four times as long if the first election fails.
      */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private static final long STOPPING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Longer rounds were waiting for the throttle or an atomic migration, which does not count as a stall. */
+    /**
+     * Maximum stall time that is counted per round. A longer round was waiting for the throttle or an atomic migration.
+     */
     private static final long MAX_COUNTED_ROUND_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private long lastRoundNanos;

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Spaces out failed transfers, each of which forks or blocks its source. It counts for each pair of nodes and never
- * sleeps, so the mover follows a failover without delay.
+ * Applies a backoff to failed transfers, because each attempt forks or blocks the source. Failures are counted per
+ * source and target. The class never sleeps, so that the mover can follow a failover without delay.
  */
 final class TransferRetries {
     private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 16_000);

@@ -36,13 +36,13 @@ final class BatchSizer {
         this.nodes = nodes;
         this.server = server;
         this.delayNanos = throttle.delay().toNanos();
-        this.initialMicros = micros(throttle);
+        this.initialMicros = initialBatchMicros(throttle);
         this.minMicros = initialMicros / 2;
 
         this.sizeMicros = initialMicros;
     }
 
-    static int micros(Throttle throttle) {
+    static int initialBatchMicros(Throttle throttle) {
         return (int) Math.max(
                 MAX_GROWTH_FACTOR, Math.min(MAX_MICROS, throttle.delay().toNanos() / 1000));
     }
@@ -51,12 +51,12 @@ final class BatchSizer {
     <T> CompletableFuture<T> runBatch(IntFunction<CompletableFuture<T>> batch) {
         batches++;
         if (batches % MEASURE_EVERY_BATCHES != 0) {
-            return batch.apply(size());
+            return batch.apply(sizeMicros());
         }
         CompletableFuture<Void> ready = batches % BASELINE_EVERY_BATCHES == MEASURE_EVERY_BATCHES
                 ? ping().thenAccept(this::recordBaseline)
                 : done();
-        return ready.thenCompose(ignored -> batch.apply(size()).thenCombine(ping(), (result, nanos) -> {
+        return ready.thenCompose(ignored -> batch.apply(sizeMicros()).thenCombine(ping(), (result, nanos) -> {
             recordBatchLatency(nanos);
             return result;
         }));
@@ -79,7 +79,7 @@ final class BatchSizer {
         sizeMicros = Math.max(minMicros, Math.min(sizeMicros, Math.min(MAX_MICROS, initialMicros * MAX_GROWTH_FACTOR)));
     }
 
-    int size() {
+    int sizeMicros() {
         return (int) sizeMicros;
     }
 }

@@ -23,18 +23,21 @@ import java.util.concurrent.CompletableFuture;
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
 public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
-    /** A key with more elements is big. */
+    /** The element count above which a key is big. */
     public static final int THRESHOLD_ELEMENTS = 2_000;
 
-    /** A key with more bytes is big. */
+    /** The size above which a key is big. */
     public static final int THRESHOLD_BYTES = 256 * 1024;
 
-    /** The DUMP of a larger key may take longer than a connection waits for a reply. */
+    /** Maximum size of a key that is copied whole. The DUMP of a larger key may exceed the reply timeout. */
     private static final int MAX_WHOLE_BYTES = 128 << 20;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
 
-    /** DUMP and RESTORE together took 6 to 36 ns for each byte of memory, with arrays, streams and vector sets. */
+    /**
+     * Estimated cost of DUMP and RESTORE per byte of memory. Measured at 6 to 36 ns for arrays, streams and vector
+     * sets.
+     */
     private static final long NANOS_PER_WHOLE_BYTE = 40;
 
     /** Creates a big key that is copied whole only if its type cannot be read in chunks. */
@@ -47,7 +50,7 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
         Deque<Key> remaining = new ArrayDeque<>(keys.stream().map(Key::new).toList());
         List<BigKey> big = new ArrayList<>();
         CopyConnection server = new CopyConnection(client, new AbortSignal());
-        int micros = BatchSizer.micros(Throttle.DEFAULT);
+        int micros = BatchSizer.initialBatchMicros(Throttle.DEFAULT);
         return repeatWhile(
                         () -> !remaining.isEmpty(),
                         () -> KeySnapshot.readSizes(

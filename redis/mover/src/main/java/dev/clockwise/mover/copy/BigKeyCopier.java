@@ -20,16 +20,16 @@ import java.util.function.Consumer;
  * read; otherwise the key remains stale.
  */
 final class BigKeyCopier {
-    /** A key that changes during this many copies is not retried until its writes are paused. */
+    /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */
     private static final int MAX_UNPAUSED_ATTEMPTS = 2;
 
     private static final class Entry {
-        BigKey size;
+        BigKey bigKey;
         int attempts;
         long untrackedDigest;
 
-        Entry(BigKey size) {
-            this.size = size;
+        Entry(BigKey bigKey) {
+            this.bigKey = bigKey;
         }
     }
 
@@ -44,12 +44,12 @@ final class BigKeyCopier {
         this.batchSizer = source.newBatchSizer();
     }
 
-    void add(Key key, BigKey size) {
-        WholeKeyReader.requireFits(size);
+    void add(Key key, BigKey bigKey) {
+        WholeKeyReader.requireFits(bigKey);
         if (!isBig(key)) {
-            unreported.add(size);
+            unreported.add(bigKey);
         }
-        entries.computeIfAbsent(key, absent -> new Entry(size)).size = size;
+        entries.computeIfAbsent(key, absent -> new Entry(bigKey)).bigKey = bigKey;
         stale.add(key);
     }
 
@@ -79,7 +79,7 @@ final class BigKeyCopier {
         List<BigKey> pending = new ArrayList<>();
         entries.forEach((key, big) -> {
             if (source.needsCopy(key)) {
-                pending.add(big.size);
+                pending.add(big.bigKey);
             }
         });
         return pending;
@@ -119,13 +119,13 @@ final class BigKeyCopier {
 
     private CompletableFuture<Void> copy(Key key, Entry big) {
         big.attempts++;
-        source.changes().markClean(key);
+        source.dirtyTracker().markClean(key);
         return KeySnapshot.readSize(source.server(), key).thenCompose(snapshot -> {
-            if (snapshot.big() == null || !usesSameCopyMethod(snapshot.big(), big.size)) {
-                source.changes().add(key);
+            if (snapshot.big() == null || !usesSameCopyMethod(snapshot.big(), big.bigKey)) {
+                source.dirtyTracker().markDirty(key);
                 return done();
             }
-            source.changes().recordType(snapshot);
+            source.dirtyTracker().recordType(snapshot);
             CopyTarget target = source.target(key);
             ChunkReader reader = ChunkReader.of(
                     source.server(), snapshot.big(), source.clockSkew(target).offsetMillis());
@@ -143,7 +143,7 @@ final class BigKeyCopier {
     }
 
     private boolean hasChanged(Key key) {
-        return source.changes().dirtyKeys().contains(key);
+        return source.dirtyTracker().dirtyKeys().contains(key);
     }
 
     private CompletableFuture<Void> copyChunk(ChunkReader reader, CopyTarget target) {
@@ -151,7 +151,8 @@ final class BigKeyCopier {
         return source.runBatch(batchSizer, reader::next)
                 .thenCompose(commands -> hasChanged(reader.key)
                         ? done()
-                        : source.write(target, commands, refused -> target.failUnsupported(refused, reader.type())))
+                        : source.write(
+                                target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type())))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(reader.translateFailure(error)))
                 .thenCompose(written -> source.throttle(0, source.bytes() - before));
     }
@@ -162,17 +163,17 @@ final class BigKeyCopier {
      */
     private CompletableFuture<Void> complete(KeySnapshot original, ChunkReader reader, CopyTarget target) {
         Key key = original.key();
-        return source.changes()
+        return source.dirtyTracker()
                 .sync()
                 .thenCombine(KeySnapshot.readSize(target.server(), key), (pong, copy) -> copy)
                 .thenCompose(copy -> {
                     if (reader.isInconsistent() || hasChanged(key)) {
-                        source.changes().add(key);
+                        source.dirtyTracker().markDirty(key);
                         return done();
                     }
                     if (copy.length() != original.length()) {
-                        // Fields may have expired, or the copy was evicted. It stays stale.
-                        source.changes().add(key);
+                        // Fields may have expired, or the copy was evicted. The key remains stale.
+                        source.dirtyTracker().markDirty(key);
                         return target.verifyNoDataLoss();
                     }
                     stale.remove(key);
@@ -195,17 +196,17 @@ final class BigKeyCopier {
     CompletableFuture<Void> recheckConsumerGroups(Key key) {
         Entry big = entries.get(key);
         if (big == null || source.needsCopy(key)) {
-            source.changes().add(key);
+            source.dirtyTracker().markDirty(key);
             return done();
         }
-        ChunkReader groups = StreamChunkReader.groupsOnly(source.server(), big.size);
+        ChunkReader groups = StreamChunkReader.groupsOnly(source.server(), big.bigKey);
         return repeatWhile(groups::hasMore, () -> source.runBatch(batchSizer, groups::next))
                 .thenCompose(ignored -> KeySnapshot.readSize(source.server(), key))
                 .thenAccept(current -> {
                     // The stream may have gained features that require a whole copy, which the digest does not cover.
-                    boolean sameMethod = current.big() != null && usesSameCopyMethod(current.big(), big.size);
+                    boolean sameMethod = current.big() != null && usesSameCopyMethod(current.big(), big.bigKey);
                     if (!sameMethod || groups.isInconsistent() || groups.untrackedDigest() != big.untrackedDigest) {
-                        source.changes().add(key);
+                        source.dirtyTracker().markDirty(key);
                     }
                 });
     }

@@ -29,11 +29,11 @@ abstract class ChunkReader {
     private boolean more = true;
     private boolean inconsistent;
 
-    ChunkReader(CopyConnection server, BigKey size) {
+    ChunkReader(CopyConnection server, BigKey bigKey) {
         this.server = server;
-        this.key = new Key(size.key());
-        this.type = size.type();
-        this.bytesPerElement = size.bytes() / Math.max(1, size.elements());
+        this.key = new Key(bigKey.key());
+        this.type = bigKey.type();
+        this.bytesPerElement = bigKey.bytes() / Math.max(1, bigKey.elements());
     }
 
     /** Returns whether a type can be read in chunks. Arrays and module types cannot. */
@@ -42,18 +42,18 @@ abstract class ChunkReader {
     }
 
     /** Returns the reader for copying a key. {@code clockOffsetMillis} is added to hash field expiries. */
-    static ChunkReader of(CopyConnection server, BigKey size, long clockOffsetMillis) {
-        return size.whole() ? new WholeKeyReader(server, size) : ofElements(server, size, clockOffsetMillis);
+    static ChunkReader of(CopyConnection server, BigKey bigKey, long clockOffsetMillis) {
+        return bigKey.whole() ? new WholeKeyReader(server, bigKey) : ofElements(server, bigKey, clockOffsetMillis);
     }
 
     /** Returns a reader that always reads by elements, which is sufficient for a digest. */
-    static ChunkReader ofElements(CopyConnection server, BigKey size, long clockOffsetMillis) {
-        return switch (size.type()) {
-            case "string" -> new StringReader(server, size);
-            case "list", "zset" -> new RangeReader(server, size);
-            case "set", "hash" -> new ScanReader(server, size, clockOffsetMillis);
-            case "stream" -> StreamChunkReader.whole(server, size);
-            default -> throw new IllegalArgumentException(size.type());
+    static ChunkReader ofElements(CopyConnection server, BigKey bigKey, long clockOffsetMillis) {
+        return switch (bigKey.type()) {
+            case "string" -> new StringReader(server, bigKey);
+            case "list", "zset" -> new RangeReader(server, bigKey);
+            case "set", "hash" -> new ScanReader(server, bigKey, clockOffsetMillis);
+            case "stream" -> StreamChunkReader.whole(server, bigKey);
+            default -> throw new IllegalArgumentException(bigKey.type());
         };
     }
 
@@ -139,13 +139,13 @@ abstract class ChunkReader {
         return commands;
     }
 
-    /** Uses a fixed chunk size, so that equal strings have equal digests. */
+    /** Reads a string. The chunk size is fixed, so that equal strings have equal digests. */
     private static final class StringReader extends ChunkReader {
         private static final int CHUNK_BYTES = 128 * 1024;
         private long offset;
 
-        StringReader(CopyConnection server, BigKey size) {
-            super(server, size);
+        StringReader(CopyConnection server, BigKey bigKey) {
+            super(server, bigKey);
         }
 
         @Override
@@ -164,9 +164,9 @@ abstract class ChunkReader {
         private final boolean list;
         private long rank;
 
-        RangeReader(CopyConnection server, BigKey size) {
-            super(server, size);
-            this.list = size.type().equals("list");
+        RangeReader(CopyConnection server, BigKey bigKey) {
+            super(server, bigKey);
+            this.list = bigKey.type().equals("list");
         }
 
         @Override
@@ -206,11 +206,11 @@ abstract class ChunkReader {
         private boolean fieldsCanExpire = true;
         private long firstExpiry = Long.MAX_VALUE;
 
-        ScanReader(CopyConnection server, BigKey size, long clockOffsetMillis) {
-            super(server, size);
-            this.set = size.type().equals("set");
+        ScanReader(CopyConnection server, BigKey bigKey, long clockOffsetMillis) {
+            super(server, bigKey);
+            this.set = bigKey.type().equals("set");
             this.clockOffsetMillis = clockOffsetMillis;
-            this.cursor = ScanCursor.ofElements(set ? "SSCAN" : "HSCAN", size.key());
+            this.cursor = ScanCursor.ofElements(set ? "SSCAN" : "HSCAN", bigKey.key());
         }
 
         @Override

@@ -25,20 +25,21 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Copies each moving key to its target and keeps the copy current while clients write to the source.
+ * Copies each moving key to its target and keeps the copy current while clients write to the source. A key is dirty if
+ * it was modified after it was copied.
  *
  * <p>Call {@link #copy}, {@link #compare} and {@link #catchUp}. If there are {@linkplain #dirtyBigKeys dirty big keys},
- * pause their writes and call {@link #copyBig}. Then hold all writes and call {@link #finish}. Any thread may call
- * these steps, but only one may run at a time.
+ * pause their writes and call {@link #copyBig}. Then start the hold (the pause of all commands on moving keys) and call
+ * {@link #finish}. Any thread may call these steps, but only one may run at a time.
  *
  * <p>Steps fail with {@link MoveException}, after which the copier sends nothing more. It never reconnects: a new
- * attempt needs a new copier, and must first kill this one's connections.
+ * attempt needs a new copier, and must first kill the old copier's connections.
  */
 public final class Copier implements AutoCloseable {
     /** The target duration of the final copy, during which clients are held. */
     private static final long TARGET_FINAL_COPY_NANOS = 5_000_000;
 
-    /** Big keys whose total copy time is below this are copied during the hold, without a separate write pause. */
+    /** Maximum total time for copying big keys during the hold. Above it, they need a separate write pause. */
     private static final long MAX_BIG_COPY_IN_HOLD_NANOS = 10_000_000;
 
     /** Catch-up stops when the dirty keys fit in one batch. */
@@ -90,19 +91,19 @@ public final class Copier implements AutoCloseable {
             List<Node> sources,
             List<Node> targets,
             Throttle throttle,
-            long memory) {
+            long memoryBytes) {
         this.nodes = nodes;
         this.moving = moving;
         this.throttle = throttle;
         this.rateLimiter = new CopyRateLimiter(nodes, throttle);
-        long memoryPerSet = memory / 2 / Math.max(1, sources.size());
+        long memoryPerSet = memoryBytes / 2 / Math.max(1, sources.size());
         CopySource.Shared shared = new CopySource.Shared(
                 nodes, moving, this.targets, throttle, rateLimiter, abortSignal, memoryPerSet, this::onProgress);
         targets.forEach(node -> this.targets.put(MovingKeys.server(node), new CopyTarget(nodes, node, abortSignal)));
         sources.forEach(node -> this.sources.put(MovingKeys.server(node), new CopySource(shared, node)));
     }
 
-    /** Starts tracking writes and copies each key once, big keys last (rule M4). */
+    /** Starts tracking writes and copies each key once, big keys last (rule M4 in docs/design/resharding.md). */
     public CompletableFuture<Void> copy() {
         return runStep(() -> forEachSource(CopySource::open)
                 .thenCompose(open -> {
@@ -162,7 +163,8 @@ public final class Copier implements AutoCloseable {
             throw new MoveException("clients modify keys faster than they can be copied, and " + dirtyCount()
                     + " keys remain: move fewer keys at a time, or move when clients write less");
         }
-        overrideBatchSize(doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.micros(throttle) << doublings));
+        overrideBatchSize(
+                doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
         long keys = dirtyCount();
         long start = nodes.nanoTime();
         return forEachSource(CopySource::copyDirty)
@@ -172,8 +174,8 @@ public final class Copier implements AutoCloseable {
                     }
                     return forEachSource(source -> source.bigKeys().copyWithinAttemptLimit());
                 })
-                .thenCompose(big -> forEachSource(
-                        source -> CompletableFuture.allOf(source.changes().sync(), source.markExpiredDirty(false))))
+                .thenCompose(big -> forEachSource(source ->
+                        CompletableFuture.allOf(source.dirtyTracker().sync(), source.markExpiredDirty(false))))
                 .thenCompose(complete -> {
                     long remaining = dirtyCount();
                     if (remaining <= SINGLE_BATCH_KEYS
@@ -323,19 +325,20 @@ public final class Copier implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> runStep(Supplier<CompletableFuture<T>> work) {
-        return nodes.inLoop(() -> done().thenCompose(ignored -> work.get()).handle((result, error) -> {
-            if (error != null) {
-                abortSignal.abort(error);
-            }
-            abortSignal.throwIfAborted();
-            overrideBatchSize(0);
-            List<BigKey> big = pendingBigKeys();
-            dirtyBigKeys = nanosFor(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
-            finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
-                    + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, nanosFor(big)));
-            updateProgress();
-            return result;
-        }));
+        return nodes.runOnEventLoop(() -> done().thenCompose(ignored -> work.get())
+                .handle((result, error) -> {
+                    if (error != null) {
+                        abortSignal.abort(error);
+                    }
+                    abortSignal.throwIfAborted();
+                    overrideBatchSize(0);
+                    List<BigKey> big = pendingBigKeys();
+                    dirtyBigKeys = nanosFor(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
+                    finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
+                            + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, nanosFor(big)));
+                    updateProgress();
+                    return result;
+                }));
     }
 
     private CompletableFuture<Void> forEachSource(Function<CopySource, CompletableFuture<?>> work) {
@@ -383,14 +386,15 @@ public final class Copier implements AutoCloseable {
     private void updateProgress() {
         lastReportNanos = nodes.nanoTime();
         List<BigKey> big = pendingBigKeys();
-        long unread = sources.values().stream().mapToLong(CopySource::unread).sum();
+        long unread =
+                sources.values().stream().mapToLong(CopySource::unreadKeyCount).sum();
         double remainingScanRatio = sources.values().stream()
                 .mapToDouble(CopySource::remainingScanRatio)
                 .max()
                 .orElse(0);
-        long scan = Math.max(
+        long scanNanos = Math.max(
                 (long) ((lastReportNanos - startNanos) * remainingScanRatio), rateLimiter.minNanosFor(unread, 0));
-        long rest = Math.max(
+        long recopyNanos = Math.max(
                 dirtyCount() * nanosPerKey + nanosFor(big),
                 rateLimiter.minNanosFor(
                         dirtyCount(), big.stream().mapToLong(BigKey::bytes).sum()));
@@ -399,8 +403,8 @@ public final class Copier implements AutoCloseable {
                 sources.values().stream().mapToLong(CopySource::bytes).sum(),
                 keys() + unread,
                 dirtyCount() + big.size(),
-                Duration.ofNanos(scan * 3 / 4 + rest / 2),
-                Duration.ofNanos(scan * 3 / 2 + rest * 3),
+                Duration.ofNanos(scanNanos * 3 / 4 + recopyNanos / 2),
+                Duration.ofNanos(scanNanos * 3 / 2 + recopyNanos * 3),
                 targets.values().stream().mapToLong(CopyTarget::evicted).sum());
     }
 

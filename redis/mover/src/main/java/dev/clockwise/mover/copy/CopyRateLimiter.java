@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Enforces the key and byte rates of a {@link Throttle}. All sources of a copy share one limiter. */
 final class CopyRateLimiter {
-    /** How much time lost to late timers may be made up. */
+    /** Maximum credit for time that was lost because timers fired late. */
     private static final long MAX_CATCH_UP_NANOS = 10_000_000;
 
     private static final int BATCHES_PER_SECOND = 20;

@@ -40,7 +40,7 @@ final class CopySource {
     private final Shared shared;
     private final String address;
     private final CopyConnection server;
-    private final DirtyKeyTracker changes;
+    private final DirtyKeyTracker dirtyTracker;
     private final KeyScanner scan;
     private final BatchSizer batchSizer;
     private final KeyLedger ledger;
@@ -65,7 +65,7 @@ final class CopySource {
         this.shared = shared;
         this.address = MovingKeys.server(node);
         this.server = new CopyConnection(shared.nodes().newClient(node), shared.abortSignal());
-        this.changes = new DirtyKeyTracker(
+        this.dirtyTracker = new DirtyKeyTracker(
                 shared.nodes(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
@@ -83,7 +83,8 @@ final class CopySource {
     }
 
     /**
-     * Returns whether a key moves away from this server. A stray key does not, because its owner has the current value.
+     * Returns whether a key moves away from this server. Returns false for a key that this server does not own, because
+     * the owner has the current value.
      */
     boolean isMovingOut(byte[] key) {
         return !shared.moving().toServer(key).equals(address)
@@ -105,7 +106,8 @@ final class CopySource {
     /** Starts tracking writes, and reads the server's key count, eviction policy and clock. */
     CompletableFuture<Void> open() {
         server.keepAlive(shared.nodes());
-        return changes.start(shared.nodes())
+        return dirtyTracker
+                .start(shared.nodes())
                 .thenCompose(on -> server.execute("DBSIZE").thenAcceptBoth(server.info("memory"), (keys, memory) -> {
                     totalKeys = numberOf(keys);
                     cache = memory.number("maxmemory") != 0
@@ -123,7 +125,7 @@ final class CopySource {
                         scan::hasMore,
                         () -> scan.next(this::onScanned).thenCompose(page -> {
                             shared.onProgress().run();
-                            return changes.isNearMemoryLimit()
+                            return dirtyTracker.isNearMemoryLimit()
                                     ? copyDirty()
                                     : repeatWhile(() -> queue.size() >= lastBatchSize, this::copyBatch);
                         }))
@@ -139,12 +141,12 @@ final class CopySource {
 
     /** Copies the small keys that are currently dirty. */
     CompletableFuture<Void> copyDirty() {
-        queue.addAll(changes.dirtyKeys());
+        queue.addAll(dirtyTracker.dirtyKeys());
         return copyQueue();
     }
 
     CompletableFuture<Void> copyDirtyIfNearLimit() {
-        return changes.isNearMemoryLimit() ? copyDirty() : done();
+        return dirtyTracker.isNearMemoryLimit() ? copyDirty() : done();
     }
 
     private CompletableFuture<Void> copyQueue() {
@@ -155,32 +157,34 @@ final class CopySource {
     }
 
     private CompletableFuture<Void> copyBatch() {
-        boolean elements = byElements;
-        return runBatch(batchSizer, micros -> markCleanAndRead(micros, elements))
+        boolean readByElements = byElements;
+        return runBatch(batchSizer, micros -> markCleanAndRead(micros, readByElements))
                 .thenCompose(snapshots -> {
                     CompletableFuture<Void> earlier = pendingWrite;
                     long before = bytes;
-                    pendingWrite = store(snapshots, elements);
+                    pendingWrite = store(snapshots, readByElements);
                     long sent = bytes - before;
                     return earlier.thenCompose(written -> throttle(snapshots.size(), sent));
                 });
     }
 
-    private CompletableFuture<List<KeySnapshot>> markCleanAndRead(int micros, boolean elements) {
+    private CompletableFuture<List<KeySnapshot>> markCleanAndRead(int micros, boolean readByElements) {
         List<Key> keys = KeySnapshot.first(
                 queue,
                 shared.rateLimiter().limitBatch(Math.min(KeySnapshot.maxKeysFor(micros), 2 * lastBatchSize + 16)));
-        keys.forEach(changes::markClean);
-        return elements ? KeySnapshot.readElements(server, keys, micros) : KeySnapshot.readValues(server, keys, micros);
+        keys.forEach(dirtyTracker::markClean);
+        return readByElements
+                ? KeySnapshot.readElements(server, keys, micros)
+                : KeySnapshot.readValues(server, keys, micros);
     }
 
-    private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean elements) {
+    private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean readByElements) {
         lastBatchSize = snapshots.size();
         Map<CopyTarget, List<KeySnapshot>> small = new LinkedHashMap<>();
         List<Key> shrunk = new ArrayList<>();
         for (KeySnapshot snapshot : snapshots) {
             queue.remove();
-            changes.recordType(snapshot);
+            dirtyTracker.recordType(snapshot);
             ledger.record(snapshot);
             expiries.record(snapshot);
             sample.offer(snapshot);
@@ -197,33 +201,33 @@ final class CopySource {
         // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
         return CompletableFuture.allOf(
                 concurrently(shrunk, key -> target(key).server().execute("UNLINK", key)),
-                concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), elements)));
+                concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), readByElements)));
     }
 
     /**
      * Writes small keys. A key whose DUMP is rejected is requeued to be read by elements; if that was already tried,
      * the move fails.
      */
-    private CompletableFuture<Void> writeSmall(CopyTarget target, List<KeySnapshot> snapshots, boolean elements) {
-        return write(target, CopyTarget.commands(snapshots, clockSkew(target).offsetMillis()), refused -> {
-            if (elements) {
+    private CompletableFuture<Void> writeSmall(CopyTarget target, List<KeySnapshot> snapshots, boolean readByElements) {
+        return write(target, CopyTarget.commands(snapshots, clockSkew(target).offsetMillis()), rejectedKey -> {
+            if (readByElements) {
                 snapshots.stream()
-                        .filter(item -> item.key().equals(refused))
-                        .forEach(item -> target.failUnsupported(refused, item.type()));
+                        .filter(item -> item.key().equals(rejectedKey))
+                        .forEach(item -> target.failUnsupported(rejectedKey, item.type()));
             }
             byElements = true;
-            queue.add(refused);
+            queue.add(rejectedKey);
         });
     }
 
-    CompletableFuture<Void> write(CopyTarget target, List<byte[][]> commands, Consumer<Key> refusedDump) {
+    CompletableFuture<Void> write(CopyTarget target, List<byte[][]> commands, Consumer<Key> onDumpRejected) {
         long before = bytes;
         for (byte[][] arguments : commands) {
             for (byte[] item : arguments) {
                 bytes += item.length;
             }
         }
-        return target.write(commands, bytes - before, refusedDump);
+        return target.write(commands, bytes - before, onDumpRejected);
     }
 
     /** Reports progress and waits for the rate limiter. */
@@ -234,7 +238,7 @@ final class CopySource {
 
     /** Runs a batch of the adaptive size, or of the minimum size if that is larger. */
     <T> CompletableFuture<T> runBatch(BatchSizer sizer, IntFunction<CompletableFuture<T>> batch) {
-        return minBatchMicros > sizer.size() ? batch.apply(minBatchMicros) : sizer.runBatch(batch);
+        return minBatchMicros > sizer.sizeMicros() ? batch.apply(minBatchMicros) : sizer.runBatch(batch);
     }
 
     /** Sets a minimum batch size, or removes it if {@code micros} is 0. */
@@ -244,19 +248,20 @@ final class CopySource {
 
     /** Brings the dirty key set up to date, and returns the number of streams that had to be rechecked. */
     CompletableFuture<Integer> syncDirtyKeys() {
-        return changes.sync()
-                .thenCombine(changes.possiblyChangedStreams(), (pong, streams) -> streams)
+        return dirtyTracker
+                .sync()
+                .thenCombine(dirtyTracker.possiblyChangedStreams(), (pong, streams) -> streams)
                 .thenCompose(streams ->
                         sequentially(streams, bigKeys::recheckConsumerGroups).thenApply(ignored -> streams.size()));
     }
 
     CompletableFuture<Void> markExpiredDirty(boolean inHold) {
-        return expiries.drainExpired(inHold, changes::add);
+        return expiries.drainExpired(inHold, dirtyTracker::markDirty);
     }
 
     /** Returns whether a key's copy is known to be out of date. */
     boolean needsCopy(Key key) {
-        return changes.dirtyKeys().contains(key) || bigKeys.isStale(key);
+        return dirtyTracker.dirtyKeys().contains(key) || bigKeys.isStale(key);
     }
 
     /** Starts a small new sample of the keys copied from now on. */
@@ -265,7 +270,7 @@ final class CopySource {
     }
 
     /** Returns the estimated number of moving keys that have not been read yet. */
-    long unread() {
+    long unreadKeyCount() {
         return scan.hasMore()
                 ? queue.size() + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.seen()))
                 : 0;
@@ -282,15 +287,15 @@ final class CopySource {
 
     /** Returns the number of small keys that need to be copied, excluding unread ones. */
     long dirtyCount() {
-        return Math.max(changes.dirtyKeys().size(), scan.hasMore() ? 0 : queue.size());
+        return Math.max(dirtyTracker.dirtyKeys().size(), scan.hasMore() ? 0 : queue.size());
     }
 
     CopyConnection server() {
         return server;
     }
 
-    DirtyKeyTracker changes() {
-        return changes;
+    DirtyKeyTracker dirtyTracker() {
+        return dirtyTracker;
     }
 
     KeyLedger ledger() {
@@ -316,6 +321,6 @@ final class CopySource {
 
     void close() {
         server.client().close();
-        changes.close();
+        dirtyTracker.close();
     }
 }

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 
 /** Writes copied keys to one target server. All writes use one connection, which preserves their order. */
 final class CopyTarget {
-    /** Frequent checks limit how many keys a full server evicts before the move stops. */
+    /**
+     * Bytes written between eviction checks. Frequent checks limit how many keys a full server evicts before the move
+     * stops.
+     */
     private static final long EVICTION_CHECK_INTERVAL_BYTES = 1 << 20;
 
     private final CopyConnection server;
@@ -107,7 +110,8 @@ final class CopyTarget {
                 onDumpRejected.accept(new Key(arguments[1]));
             } else if (unknown && name.equals("HPEXPIREAT")) {
                 failUnsupported(new Key(arguments[1]), "hash with fields that expire");
-            } else if (!(unknown && name.equals("XCFGSET"))) { // settings of a feature that this server lacks
+            } else if (!(unknown
+                    && name.equals("XCFGSET"))) { // XCFGSET only configures a feature that this server lacks
                 throw server.errorException(name, error.text());
             }
         });

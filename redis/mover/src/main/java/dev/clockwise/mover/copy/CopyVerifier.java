@@ -40,7 +40,7 @@ final class CopyVerifier {
         Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
         for (Key key : keys) {
             if (!source.needsCopy(key)) {
-                byTarget.computeIfAbsent(source.target(key), first -> new ArrayDeque<>())
+                byTarget.computeIfAbsent(source.target(key), earliest -> new ArrayDeque<>())
                         .add(key);
             }
         }
@@ -92,25 +92,26 @@ final class CopyVerifier {
         return done();
     }
 
-    private CompletableFuture<Void> compareDigests(CopyTarget target, BigKey size, long expiry) {
-        Key key = new Key(size.key());
-        ChunkReader original = ChunkReader.ofElements(source.server(), size, 0);
-        ChunkReader copy = ChunkReader.ofElements(target.server(), size, 0);
+    private CompletableFuture<Void> compareDigests(CopyTarget target, BigKey bigKey, long expiry) {
+        Key key = new Key(bigKey.key());
+        ChunkReader original = ChunkReader.ofElements(source.server(), bigKey, 0);
+        ChunkReader copy = ChunkReader.ofElements(target.server(), bigKey, 0);
         return concurrently(
                         List.of(original, copy),
                         reader -> repeatWhile(
-                                () -> reader.hasMore() && !source.needsCopy(key), () -> reader.next(batchSizer.size())))
+                                () -> reader.hasMore() && !source.needsCopy(key),
+                                () -> reader.next(batchSizer.sizeMicros())))
                 .thenCompose(ignored -> {
                     if (original.isInconsistent() || copy.isInconsistent()) {
-                        source.changes().add(key);
+                        source.dirtyTracker().markDirty(key);
                     }
                     if (original.digest() == copy.digest()) {
                         return done();
                     }
-                    long first = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
+                    long earliest = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
                     return KeySnapshot.readSize(target.server(), key)
                             .thenAccept(current ->
-                                    suspects.add(new Suspect(key, "has another value", first, current.isAbsent())));
+                                    suspects.add(new Suspect(key, "has another value", earliest, current.isAbsent())));
                 });
     }
 
@@ -127,10 +128,10 @@ final class CopyVerifier {
                                     <= now + source.clockSkew(target).toleranceMillis()
                             || (suspect.missing() && target.evicted() > 0));
                     if (!suspects.isEmpty()) {
-                        Suspect first = suspects.get(0);
+                        Suspect earliest = suspects.get(0);
                         throw new MoveException(
-                                "the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
-                                        + first.difference()
+                                "the copy differs from " + source.server() + ": the key \"" + earliest.key() + "\" "
+                                        + earliest.difference()
                                         + " at " + target.server() + " (differences: " + suspects.size()
                                         + "); check that no client writes there without a router");
                     }

@@ -86,17 +86,17 @@ final class DirtyKeyTracker {
 
     private void onInvalidate(byte[] key) {
         if (!ReservedKeys.contains(key) && moves.test(key)) {
-            add(new Key(key));
+            markDirty(new Key(key));
         }
     }
 
-    void add(Key key) {
+    void markDirty(Key key) {
         if (memoryBytes <= maxMemoryBytes && dirty.add(key)) {
-            charge(key);
+            accountMemory(key);
         }
     }
 
-    private void charge(Key key) {
+    private void accountMemory(Key key) {
         memoryBytes += key.memoryBytes();
         if (memoryBytes > maxMemoryBytes) {
             tracking.abortSignal()
@@ -117,7 +117,7 @@ final class DirtyKeyTracker {
     void recordType(KeySnapshot snapshot) {
         if (snapshot.type().startsWith(KeySnapshot.STREAM)) {
             if (streams.put(snapshot.key(), snapshot.type().equals(KeySnapshot.STREAM_WITH_GROUPS)) == null) {
-                charge(snapshot.key());
+                accountMemory(snapshot.key());
             }
         } else if (streams.remove(snapshot.key()) != null) {
             memoryBytes -= snapshot.key().memoryBytes();

@@ -50,7 +50,7 @@ final class ElementCommands {
 
     private static void addHashCommands(
             Key key, List<Value> fields, List<Value> expiries, long clockOffsetMillis, List<byte[][]> commands) {
-        if (!fields.isEmpty()) { // all of them may have expired
+        if (!fields.isEmpty()) { // all fields may have expired
             commands.add(command("HSET", key, fields));
         }
         for (int i = 0; i < expiries.size(); i++) {
@@ -63,7 +63,10 @@ final class ElementCommands {
         }
     }
 
-    /** The parts are the stream's info, its entries, and then for each group its info, consumers and pending entries. */
+    /**
+     * Adds the commands that recreate a stream. {@code parts} contains the stream's info, its entries, and then the
+     * info, consumers and pending entries of each group.
+     */
     private static void addStreamCommands(Key key, List<Value> parts, List<byte[][]> commands) {
         StreamCommands stream = new StreamCommands(key);
         commands.addAll(stream.open(fieldsOf(parts.get(0))));

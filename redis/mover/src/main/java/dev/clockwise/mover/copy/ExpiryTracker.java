@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ExpiryTracker {
 
-    /** The ledger is searched for the keys that expire within this time. */
+    /** How far ahead to search the {@link KeyLedger} for expiring keys. */
     private static final long LOOK_AHEAD_MILLIS = 20_000;
 
     private record ExpiringKey(Key key, long expiry) {}
@@ -39,8 +39,8 @@ final class ExpiryTracker {
     }
 
     /**
-     * Passes the keys that have expired since the last call to a consumer. During the hold, the slow ledger search is
-     * skipped.
+     * Passes the keys that have expired since the last call to a consumer. The slow ledger search is skipped during the
+     * hold (the pause of client commands at cutover).
      */
     CompletableFuture<Void> drainExpired(boolean inHold, Consumer<Key> consumer) {
         return !anyExpires

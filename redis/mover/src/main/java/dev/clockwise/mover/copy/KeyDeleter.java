@@ -51,7 +51,7 @@ public final class KeyDeleter {
             LongConsumer progress) {
         KeyDeleter deleter = new KeyDeleter(nodes, client, shouldDelete, throttle, progress);
         KeyScanner scan = new KeyScanner(nodes, deleter.server, throttle);
-        return nodes.inLoop(() -> repeatWhile(scan::hasMore, () -> {
+        return nodes.runOnEventLoop(() -> repeatWhile(scan::hasMore, () -> {
                     List<byte[]> page = new ArrayList<>();
                     return scan.next(page::add)
                             .thenCompose(read -> deleter.unlink(
@@ -69,7 +69,7 @@ public final class KeyDeleter {
             Throttle throttle,
             LongConsumer progress) {
         KeyDeleter deleter = new KeyDeleter(nodes, client, shouldDelete, throttle, progress);
-        return nodes.inLoop(() -> deleter.unlink(keys.iterator()).thenApply(ignored -> deleter.removed));
+        return nodes.runOnEventLoop(() -> deleter.unlink(keys.iterator()).thenApply(ignored -> deleter.removed));
     }
 
     private CompletableFuture<Void> unlink(Iterator<byte[]> keys) {

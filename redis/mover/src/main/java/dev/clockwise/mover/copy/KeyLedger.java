@@ -51,7 +51,10 @@ final class KeyLedger {
         }
     }
 
-    /** Marks a key as found on its target. Returns false if the key is in the sample but not in the ledger. */
+    /**
+     * Marks a key as found on its target. Returns false if the key is unexpected: sampling would have kept it, but it
+     * was not recorded on the source.
+     */
     boolean markSeen(Key key) {
         Entry entry = keys.get(key);
         if (entry != null) {

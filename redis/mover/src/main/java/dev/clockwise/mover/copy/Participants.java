@@ -56,9 +56,9 @@ public record Participants(List<Node> sources, List<Node> targets) {
      * Returns a copy without the servers that are out of sync in a revision. They may be down, and are resynced later
      * anyway.
      */
-    public Participants inSyncUnder(Revision revision) {
+    public Participants excludingOutOfSync(Revision revision) {
         Set<String> outOfSync = revision.replication().stream()
-                .flatMap(section -> section.notInSync().stream())
+                .flatMap(replicationState -> replicationState.notInSync().stream())
                 .flatMap(member -> revision.topology().node(member.id()).stream())
                 .map(MovingKeys::server)
                 .collect(Collectors.toSet());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a stream page by page, including its consumer groups. */
 final class StreamChunkReader extends ChunkReader {
-    /** An entry needs its own XADD, so it costs more than a set member. */
+    /** The cost of a stream entry relative to a set member. Each entry needs its own XADD. */
     private static final int ENTRY_COST_FACTOR = 4;
 
     private final boolean withEntries;
@@ -30,18 +30,18 @@ final class StreamChunkReader extends ChunkReader {
     private @Nullable StreamId lastId;
     private String from = "-";
 
-    private StreamChunkReader(CopyConnection server, BigKey size, boolean withEntries) {
-        super(server, size);
+    private StreamChunkReader(CopyConnection server, BigKey bigKey, boolean withEntries) {
+        super(server, bigKey);
         this.withEntries = withEntries;
     }
 
-    static ChunkReader whole(CopyConnection server, BigKey size) {
-        return new StreamChunkReader(server, size, true);
+    static ChunkReader whole(CopyConnection server, BigKey bigKey) {
+        return new StreamChunkReader(server, bigKey, true);
     }
 
     /** Returns a reader that skips the entries and only computes {@link #untrackedDigest}. */
-    static ChunkReader groupsOnly(CopyConnection server, BigKey size) {
-        return new StreamChunkReader(server, size, false);
+    static ChunkReader groupsOnly(CopyConnection server, BigKey bigKey) {
+        return new StreamChunkReader(server, bigKey, false);
     }
 
     @Override
@@ -90,8 +90,8 @@ final class StreamChunkReader extends ChunkReader {
     }
 
     /**
-     * Reads a page of entries and a page of each group's pending entries, and keeps the id range that all of them cover
-     * completely.
+     * Reads a page of entries and a page of each group's pending entries, and keeps only the id range that every page
+     * covers completely.
      */
     private CompletableFuture<List<byte[][]>> readPage(int count, StreamId last) {
         List<Value> found = new ArrayList<>();

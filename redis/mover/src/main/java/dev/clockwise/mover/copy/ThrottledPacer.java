@@ -16,7 +16,7 @@ public final class ThrottledPacer implements Resync.Pacer {
     /** Creates a pacer that all sources share. */
     public ThrottledPacer(NodeClientFactory nodes, Throttle throttle) {
         this.rateLimiter = new CopyRateLimiter(nodes, throttle);
-        this.pageSize = rateLimiter.limitBatch(1 + BatchSizer.micros(throttle) / MICROS_PER_KEY);
+        this.pageSize = rateLimiter.limitBatch(1 + BatchSizer.initialBatchMicros(throttle) / MICROS_PER_KEY);
     }
 
     @Override

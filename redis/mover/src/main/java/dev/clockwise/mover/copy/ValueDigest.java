@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record ValueDigest(String type, boolean expires, long digest) {
 
-    private static final int BATCH_MICROS = BatchSizer.micros(Throttle.DEFAULT);
+    private static final int BATCH_MICROS = BatchSizer.initialBatchMicros(Throttle.DEFAULT);
 
     /** Returns whether the key does not exist. */
     public boolean isAbsent() {
@@ -27,7 +27,7 @@ public record ValueDigest(String type, boolean expires, long digest) {
     }
 
     /** Returns whether all values are known to be equal. */
-    public static boolean agree(List<ValueDigest> all) {
+    public static boolean allEqual(List<ValueDigest> all) {
         return all.stream().allMatch(item -> !item.type.isEmpty() && item.equals(all.get(0)));
     }
 
@@ -73,13 +73,13 @@ public record ValueDigest(String type, boolean expires, long digest) {
     }
 
     private static CompletableFuture<ValueDigest> ofElements(CopyConnection server, KeySnapshot snapshot) {
-        BigKey size = snapshot.big();
+        BigKey bigKey = snapshot.big();
         boolean expires = snapshot.expiry() >= 0;
-        if (size == null || !ChunkReader.canRead(size.type())) {
+        if (bigKey == null || !ChunkReader.canRead(bigKey.type())) {
             return CompletableFuture.completedFuture(new ValueDigest(snapshot.type(), expires, 0));
         }
-        ChunkReader reader = ChunkReader.ofElements(server, size, 0);
+        ChunkReader reader = ChunkReader.ofElements(server, bigKey, 0);
         return repeatWhile(reader::hasMore, () -> reader.next(BATCH_MICROS))
-                .thenApply(ignored -> new ValueDigest(size.type(), expires, reader.digest()));
+                .thenApply(ignored -> new ValueDigest(bigKey.type(), expires, reader.digest()));
     }
 }

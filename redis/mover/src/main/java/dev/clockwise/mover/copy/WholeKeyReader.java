@@ -20,17 +20,17 @@ final class WholeKeyReader extends ChunkReader {
     private final @Nullable ChunkReader groupsAfter;
     private boolean dumped;
 
-    WholeKeyReader(CopyConnection server, BigKey size) {
-        super(server, size);
-        requireFits(size);
-        boolean stream = size.type().equals(KeySnapshot.STREAM);
-        this.bytes = size.bytes();
-        this.groupsBefore = stream ? StreamChunkReader.groupsOnly(server, size) : null;
-        this.groupsAfter = stream ? StreamChunkReader.groupsOnly(server, size) : null;
+    WholeKeyReader(CopyConnection server, BigKey bigKey) {
+        super(server, bigKey);
+        requireFits(bigKey);
+        boolean stream = bigKey.type().equals(KeySnapshot.STREAM);
+        this.bytes = bigKey.bytes();
+        this.groupsBefore = stream ? StreamChunkReader.groupsOnly(server, bigKey) : null;
+        this.groupsAfter = stream ? StreamChunkReader.groupsOnly(server, bigKey) : null;
     }
 
-    static void requireFits(BigKey size) {
-        size.sizeError().ifPresent(reason -> {
+    static void requireFits(BigKey bigKey) {
+        bigKey.sizeError().ifPresent(reason -> {
             throw new MoveException(reason);
         });
     }

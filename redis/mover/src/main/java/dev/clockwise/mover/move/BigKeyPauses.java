@@ -21,10 +21,13 @@ final class BigKeyPauses {
     private static final int MAX_PAUSES = 20;
     private static final int MAX_LISTED = 5;
 
-    /** The other keys get at least this long to catch up, or as long as the big keys took to copy. */
+    /**
+     * Minimum time allowed for the other keys to catch up. If copying the big keys took longer, that time is allowed
+     * instead.
+     */
     private static final Duration MIN_CATCH_UP_TIME = Duration.ofMillis(250);
 
-    /** The catch-up time doubles after each released pause, up to this many times. */
+    /** Maximum number of times that the catch-up time doubles. It doubles after each released pause. */
     private static final int MAX_DOUBLINGS = 3;
 
     private final MoveJob job;
@@ -47,7 +50,10 @@ final class BigKeyPauses {
         this.beforePause = beforePause;
     }
 
-    /** Pauses and copies dirty big keys until the remaining changes fit in a short hold. Call this after a catch-up. */
+    /**
+     * Pauses and copies modified big keys until the remaining changes fit in a short hold (the pause of all moving keys
+     * at cutover). Call this after a catch-up.
+     */
     void copyDirtyBigKeys() {
         for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {
             List<BigKey> keys = slowest(copier.dirtyBigKeys());
@@ -61,7 +67,7 @@ final class BigKeyPauses {
             pause(keys);
             long start = waiter.nanoTime();
             waiter.await(copier.copyBig(keys));
-            catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.since(start))));
+            catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
     }
 
@@ -82,7 +88,7 @@ final class BigKeyPauses {
         Duration time = keys.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
         beforePause.run();
         job.stats()
-                .notice("the writes of big keys that keep changing will wait for about "
+                .reportNotice("the writes of big keys that keep changing will wait for about "
                         + Formatting.count(time.toMillis()) + " ms: "
                         + Formatting.list(keys.stream().map(BigKey::name).toList(), MAX_LISTED));
         job.stats().beginStep(Step.PAUSE);
@@ -93,10 +99,10 @@ final class BigKeyPauses {
 
     private void catchUpOrRelease(Duration time) {
         CompletableFuture<Void> others = copier.catchUpAgain();
-        if (!waiter.isDoneWithin(others, time.multipliedBy(1L << Math.min(releases, MAX_DOUBLINGS)))) {
+        if (!waiter.awaitWithin(others, time.multipliedBy(1L << Math.min(releases, MAX_DOUBLINGS)))) {
             releases++;
             release();
-            job.stats().notice("a pause of big keys was released, because other keys must catch up first");
+            job.stats().reportNotice("a pause of big keys was released, because other keys must catch up first");
         }
         waiter.await(others);
     }

@@ -5,7 +5,10 @@ import dev.clockwise.mover.move.LeftoverRemover.Trust;
 import dev.clockwise.topology.document.Revision;
 import java.util.Optional;
 
-/** Aborts moves and deletes their leftover keys. The methods return why leftovers remain, or empty if none do. */
+/**
+ * Aborts moves and deletes their leftover keys. The cleanup methods return the reason why keys were left behind, or
+ * empty if all were deleted.
+ */
 final class Cleanup {
     private static final int MAX_TRIES = 5;
 
@@ -26,7 +29,7 @@ final class Cleanup {
             }
         }
         Revision stable = current;
-        return tryRemoval(job, () -> LeftoverRemover.finishEarlier(job, stable, trust));
+        return tryRemoval(job, () -> LeftoverRemover.finishPreviousCleanup(job, stable, trust));
     }
 
     /** Aborts a move and deletes its copies. {@code last} is the last revision in which the move was in progress. */

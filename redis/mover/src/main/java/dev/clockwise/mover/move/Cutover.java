@@ -5,8 +5,9 @@ import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 
 /**
- * Switches the routers to the new owners, for {@link Move} and {@link ReplicatedMove}: holds the commands on the moving keys,
- * fences the servers, completes the copy and publishes the new topology. A hold that takes too long is released and retried.
+ * Switches the routers to the new owners, for {@link Move} and {@link ReplicatedMove}. It starts a hold (routers pause
+ * commands on the moving keys), fences the servers (so that they reject outdated routers), completes the copy, and
+ * publishes the new topology. A hold that takes too long is released and retried.
  */
 final class Cutover {
     static final int MAX_HOLDS = 5;
@@ -19,7 +20,7 @@ final class Cutover {
         Duration catchUp();
 
         /**
-         * Completes the copy while all routers hold. Returns false if it has released the hold instead.
+         * Completes the copy during the hold. Returns false if it released the hold instead.
          *
          * @param timeout the expected time, plus a grace period that grows with each hold
          */
@@ -42,12 +43,12 @@ final class Cutover {
     }
 
     /**
-     * Publishes the start of an attempt (rule M1). A retry backs off only afterward, because this publish ends any
-     * previous hold.
+     * Publishes the start of an attempt (rule M1 in docs/design/resharding.md). A retry backs off only afterward,
+     * because publishing ends any previous hold.
      */
     static Revision begin(MoveJob job, Revision copying) {
         Revision started = job.publisher().publish(copying);
-        job.waiter().pause(ATTEMPT_BACKOFF.delay(job.stats().attempts() - 1));
+        job.waiter().sleep(ATTEMPT_BACKOFF.delay(job.stats().attempts() - 1));
         return started;
     }
 
@@ -64,7 +65,7 @@ final class Cutover {
             if (!barrier.fenceOldRouters(holding.version(), startVersion)) { // fence outdated routers (rule M6)
                 copy.release(holding);
                 barrier.requireRouters(publisher.lastPublished().version());
-                job.stats().notice("a hold was released because a router received it late: retrying");
+                job.stats().reportNotice("a hold was released because a router received it late: retrying");
             } else if (copy.complete(holding, expected.plus(gracePeriod(hold)))) {
                 servers.announceCutover(holding.version());
                 job.stats().beginStep(Step.SWITCH);
@@ -75,7 +76,7 @@ final class Cutover {
         return false;
     }
 
-    /** Returns a quarter of a second by default, and more with each hold. */
+    /** Returns the extra time allowed for a hold: by default, 250 ms multiplied by the attempt number. */
     private Duration gracePeriod(int hold) {
         return job.options().maxHold().multipliedBy(hold).dividedBy(12);
     }

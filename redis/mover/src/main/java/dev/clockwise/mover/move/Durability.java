@@ -31,8 +31,8 @@ final class Durability {
         this.options = job.options();
     }
 
-    void ensure(List<AsyncNodeClient> sources, List<AsyncNodeClient> targets) {
-        if (!options.saves()
+    void ensurePersisted(List<AsyncNodeClient> sources, List<AsyncNodeClient> targets) {
+        if (!options.waitsForPersistence()
                 || waiter.awaitAll(sources, Durability::persistenceOf).stream().allMatch(Persistence.NONE::equals)) {
             return;
         }
@@ -41,12 +41,12 @@ final class Durability {
         // One at a time: each snapshot forks, and several targets may share a machine.
         for (AsyncNodeClient target : targets) {
             switch (waiter.await(persistenceOf(target))) {
-                case AOF -> waiter.pause(AOF_SYNC_TIME.minus(waiter.since(start)));
+                case AOF -> waiter.sleep(AOF_SYNC_TIME.minus(waiter.elapsedSince(start)));
                 case RDB -> snapshot(target);
                 case NONE ->
-                    stats.notice(
-                            "node " + target.node().quotedId()
-                                    + " shows no persistence, but its keys come from a node that has it: set appendonly or save there");
+                    stats.reportNotice("node " + target.node().quotedId()
+                            + " shows no persistence, but its keys come from a node with persistence: set"
+                            + " appendonly or save on the new node");
             }
         }
     }
@@ -57,31 +57,31 @@ final class Durability {
                 .thenCompose(fields -> fields.text("aof_enabled").equals("1")
                         ? CompletableFuture.completedFuture(Persistence.AOF)
                         : client.execute("CONFIG", "GET", "save")
-                                .handle((reply, refused) ->
-                                        refused != null || String.valueOf(reply).matches(".*[0-9].*")
-                                                ? Persistence.RDB
-                                                : Persistence.NONE));
+                                .handle((reply, configError) -> configError != null
+                                                || String.valueOf(reply).matches(".*[0-9].*")
+                                        ? Persistence.RDB
+                                        : Persistence.NONE));
     }
 
-    /** Takes a new snapshot. One that is already running may lack some copied keys. */
+    /** Takes a new RDB snapshot, because a snapshot that is already running may lack some copied keys. */
     private void snapshot(AsyncNodeClient target) {
         while (waiter.await(target.send(RespConversions.command("BGSAVE"))) instanceof Value.Error error) {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
-                String refusal =
+                String message =
                         "node " + target.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";
                 if (!options.forced()) {
-                    throw new MoveException(refusal + ": allow +bgsave, or add --no-save");
+                    throw new MoveException(message + ": allow +bgsave, or add --no-save");
                 }
-                stats.notice(refusal);
+                stats.reportNotice(message);
                 return;
             }
             if (!error.text().matches(".*(in progress|child process).*")) {
                 throw saveFailed(target, error.text());
             }
-            waiter.pause(POLL_INTERVAL);
+            waiter.sleep(POLL_INTERVAL);
         }
         while (field(target, "rdb_bgsave_in_progress").equals("1")) {
-            waiter.pause(POLL_INTERVAL);
+            waiter.sleep(POLL_INTERVAL);
         }
         if (!field(target, "rdb_last_bgsave_status").equals("ok")) {
             throw saveFailed(target, "BGSAVE failed");

@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Fences out routers and movers that use an older topology version. It raises the fence on each server, which blocks
- * new connections, and then lists and kills the existing ones.
+ * Locks out routers and movers that use an older topology version. It raises each server's fence (the minimum version
+ * for new connections), and then kills the existing outdated connections. This happens mainly during the hold, the
+ * pause of commands at cutover.
  */
 final class FenceBarrier {
     private static final int MAX_LISTED = 3;
@@ -101,10 +102,10 @@ final class FenceBarrier {
         return clients.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Raises the targets' fences and kills the connections of older movers (rule M2). */
+    /** Raises the targets' fences and kills the connections of older movers (rule M2 in docs/design/resharding.md). */
     void fenceOldMovers(long version) {
         raiseFences(servers.targets(), version);
-        kill(list(servers.targets()), client -> !client.isRouter() && client.version() < version);
+        kill(listClients(servers.targets()), client -> !client.isRouter() && client.version() < version);
     }
 
     /**
@@ -125,9 +126,10 @@ final class FenceBarrier {
         raiseFences(servers.all(), fence);
         // A connection may have been opened just before the fence was raised; give it the remaining time to update its
         // version.
-        List<Client> routers = awaitRouters(options.routerTimeout().minus(waiter.since(start)), confirmed);
+        List<Client> routers = awaitRouters(options.routerTimeout().minus(waiter.elapsedSince(start)), confirmed);
         for (String router : kill(routers, client -> client.version() < version)) {
-            stats.notice("router " + router + " did not confirm the hold in time, so its late connections were closed");
+            stats.reportNotice(
+                    "router " + router + " did not confirm the hold in time, so its late connections were closed");
         }
         return true;
     }
@@ -162,7 +164,7 @@ final class FenceBarrier {
                         && findRouterProblem(routers, startVersion).isEmpty());
         checkRouters(last, startVersion);
         for (String router : routersBehind(last, startVersion)) {
-            stats.notice("router " + router + " has not reached version " + startVersion
+            stats.reportNotice("router " + router + " has not reached version " + startVersion
                     + ", and is fenced out until it does: " + LAG_CAUSES);
         }
         fenceAndKill(startVersion, 0, startVersion);
@@ -182,12 +184,12 @@ final class FenceBarrier {
         long start = waiter.nanoTime();
         while (true) {
             List<Client> routers =
-                    list(servers.all()).stream().filter(Client::isRouter).toList();
+                    listClients(servers.all()).stream().filter(Client::isRouter).toList();
             routers.forEach(this::requireSameDocument);
-            if (condition.test(routers) || waiter.since(start).compareTo(timeout) >= 0) {
+            if (condition.test(routers) || waiter.elapsedSince(start).compareTo(timeout) >= 0) {
                 return routers;
             }
-            waiter.pause(waiter.since(start).dividedBy(8).plusNanos(500_000));
+            waiter.sleep(waiter.elapsedSince(start).dividedBy(8).plusNanos(500_000));
         }
     }
 
@@ -212,13 +214,13 @@ final class FenceBarrier {
         }
     }
 
-    private List<Client> list(List<AsyncNodeClient> connections) {
+    private List<Client> listClients(List<AsyncNodeClient> connections) {
         List<List<ClientEntry>> lists = waiter.awaitAll(connections, AsyncNodeClient::clients);
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < connections.size(); i++) {
             for (ClientEntry entry : lists.get(i)) {
                 ClientName name = entry.name();
-                // Subscriptions and presence records have no version. They carry no keys.
+                // Connections for subscriptions and router presence have no version, and access no keys.
                 if (name.hasVersion()) {
                     clients.add(
                             new Client(connections.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));

@@ -9,5 +9,5 @@ import java.util.Optional;
 interface KnownKeys {
     KnownKeys NONE = server -> Optional.empty();
 
-    Optional<List<byte[]>> at(Node server);
+    Optional<List<byte[]>> movedFrom(Node server);
 }

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  * @param before the topology before the move
  * @param after the topology after the move
  * @param startVersion the version that started the move
- * @param holdVersion the version of its hold
+ * @param holdVersion the version that paused commands for the cutover
  * @param command the command that published the cutover
  * @param copiesBefore the replication factor before the move
  * @param copiesAfter the replication factor after the move
@@ -66,16 +66,16 @@ public record LastMove(
     }
 
     /**
-     * Returns whether a reachable source still has original keys, judging by its fence, which cleanup raises when it
-     * finishes.
+     * Returns whether cleanup is unfinished on a reachable source. Cleanup raises a source's fence (its minimum
+     * topology version) above the move's versions when it finishes.
      */
     public boolean hasLeftovers(Revision current, UnaryOperator<NodeOptions> options) {
         List<Node> sources = Participants.of(MovingKeys.of(before, after).withCopies(copiesBefore, copiesAfter))
-                .inSyncUnder(current)
+                .excludingOutOfSync(current)
                 .sources();
         try (NodeClientFactory nodes = NodeClientFactory.open(sources, current.version(), options)) {
             List<CompletableFuture<Long>> fences = sources.stream()
-                    .map(node -> nodes.newClient(node).fence().exceptionally(unreachable -> -1L))
+                    .map(node -> nodes.newClient(node).readFence().exceptionally(unreachable -> -1L))
                     .toList();
             return fences.stream()
                     .map(CompletableFuture::join)

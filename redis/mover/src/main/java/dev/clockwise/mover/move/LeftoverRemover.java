@@ -18,10 +18,11 @@ import java.util.function.LongPredicate;
 
 /**
  * Deletes the keys that a move has left on servers that do not own them: the originals after a cutover, or the copies
- * after a cancel. It runs only while no move is in progress (rule M9).
+ * after a cancel. It runs only while no move is in progress (rule M9 in docs/design/resharding.md).
  *
- * <p>A cleaned server's fence is raised above the move's versions, which tells a later mover where cleanup is
- * unfinished. If deleting might be unsafe, the keys are kept and a {@link MoveException} explains why.
+ * <p>A cleaned server's fence (its minimum topology version) is raised above the move's versions, so that a later mover
+ * can detect unfinished cleanup. If deleting might be unsafe, the keys are kept and a {@link MoveException} explains
+ * why.
  */
 final class LeftoverRemover {
     private static final int MAX_ATTEMPTS = 3;
@@ -75,8 +76,9 @@ final class LeftoverRemover {
     }
 
     /**
-     * Deletes the copies of a canceled move. If another mover made them, the server's fence must confirm that;
-     * otherwise the document might be one that no router follows, and the supposed copies would be live data.
+     * Deletes the copies of a canceled move. If another mover ran that move, the server's fence must show that the
+     * server took part in it. Otherwise the topology document might be one that no router follows, and the supposed
+     * copies would be live data.
      */
     static void removeCopies(MoveJob job, Revision lastMoveRevision) {
         LongPredicate copiedTo =
@@ -89,7 +91,7 @@ final class LeftoverRemover {
     }
 
     /** Finishes the removal after the last move, if the topology has not changed since. */
-    static void finishEarlier(MoveJob job, Revision stable, Trust trust) {
+    static void finishPreviousCleanup(MoveJob job, Revision stable, Trust trust) {
         Optional<Revision> earlier = Optional.of(stable);
         while (earlier.filter(revision -> isStableAt(revision, stable.topology()))
                 .isPresent()) {
@@ -122,15 +124,15 @@ final class LeftoverRemover {
 
     private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {
         if (!leaving.isReplicated()) {
-            StrayKeyRemoval.requireNoCopies(current);
+            StrayKeyRemoval.requireNoClientReplicas(current);
         }
-        Participants participants = Participants.of(leaving).inSyncUnder(lastMoveRevision);
+        Participants participants = Participants.of(leaving).excludingOutOfSync(lastMoveRevision);
         for (int tries = 1, restarts = 0; ; ) {
             Revision stable = publisher.read();
             if (!isStableAt(stable, current) || stable.storedReplicas() != leaving.copiesAfter()) {
                 throw new MoveException(publisher.describeChange(stable));
             }
-            try (MoveConnections servers = new MoveConnections(job, stable, participants.inSyncUnder(stable))) {
+            try (MoveConnections servers = new MoveConnections(job, stable, participants.excludingOutOfSync(stable))) {
                 new Attempt(servers, stable, trust, tries == MAX_ATTEMPTS).run(known, unfinished);
                 return;
             } catch (MoveException e) {
@@ -163,23 +165,23 @@ final class LeftoverRemover {
             this.stable = stable;
             this.trust = trust;
             this.lastTry = lastTry;
-            this.unreachable = servers.unreachable();
+            this.unreachable = servers.findUnreachable();
         }
 
         void run(KnownKeys known, LongPredicate unfinished) {
-            List<AsyncNodeClient> holders = servers.sources().stream()
+            List<AsyncNodeClient> sources = servers.sources().stream()
                     .filter(client -> isReachable(client) && needsCleanup(client, unfinished))
                     .toList();
             boolean onlyCopies = afterCutover && leaving.copiesAfter() == 1;
             // Check for data loss first, so that an operator sees it before using --force for another reason.
-            if (onlyCopies && !(holders.isEmpty() && skipReasons.isEmpty())) {
+            if (onlyCopies && !(sources.isEmpty() && skipReasons.isEmpty())) {
                 requireSafeCopy();
             }
-            if (!holders.isEmpty()) {
+            if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
                 if (onlyCopies && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
-                    new Durability(job).ensure(holders, servers.targets());
+                    new Durability(job).ensurePersisted(sources, servers.targets());
                 }
                 if (afterCutover) {
                     waiter.setPeriodicTask(servers::keepAlive);
@@ -190,7 +192,7 @@ final class LeftoverRemover {
                                             .toList())
                             .await();
                 }
-                deleteLeftovers(holders, known);
+                deleteLeftovers(sources, known);
             }
             if (!skipReasons.isEmpty()) {
                 throw new MoveException(skipReasons.get(0));
@@ -201,26 +203,26 @@ final class LeftoverRemover {
          * Returns whether a server responds. An unreachable server outside the fleet is ignored, because it may have
          * been retired.
          */
-        private boolean isReachable(AsyncNodeClient holder) {
-            MoveException failure = unreachable.get(holder);
-            if (failure != null && trust.covers(holder)) {
+        private boolean isReachable(AsyncNodeClient source) {
+            MoveException failure = unreachable.get(source);
+            if (failure != null && trust.covers(source)) {
                 skip(failure);
             }
             return failure == null;
         }
 
-        private boolean needsCleanup(AsyncNodeClient holder, LongPredicate unfinished) {
-            long fence = waiter.await(holder.fence());
+        private boolean needsCleanup(AsyncNodeClient source, LongPredicate unfinished) {
+            long fence = waiter.await(source.readFence());
             if (!unfinished.test(fence)) {
                 return false;
             }
-            if (!trust.covers(holder)) { // another fleet can have the same fence
-                skipReasons.add(NodeClientFactory.hostAndPort(holder.node())
+            if (!trust.covers(source)) { // another fleet can have the same fence
+                skipReasons.add(NodeClientFactory.hostAndPort(source.node())
                         + " is not in the fleet and may have another use now" + FORCE_HINT);
                 return false;
             }
-            // An unreachable owner could be this same server under another address, unless the move's fence shows that
-            // this was already ruled out.
+            // An unreachable owner could be this server under another address. A fence from the move proves that the
+            // move has already checked for such aliases.
             Optional<MoveException> failure =
                     firstUnreachableOwner().filter(any -> !versionsOfMove().test(fence));
             failure.ifPresent(this::skip);
@@ -242,8 +244,8 @@ final class LeftoverRemover {
         }
 
         /**
-         * Verifies that each new owner still has the hold's fence. A restart or flush erases it, and a rewritten fence
-         * has a later version.
+         * Verifies that each new owner still has the fence that was set for the cutover. A restart or flush invalidates
+         * that fence, and a rewritten fence has a later version.
          */
         private void requireSafeCopy() {
             firstUnreachableOwner().ifPresent(failure -> {
@@ -259,7 +261,7 @@ final class LeftoverRemover {
             }
         }
 
-        private void deleteLeftovers(List<AsyncNodeClient> holders, KnownKeys known) {
+        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known) {
             job.stats().beginStep(Step.REMOVE);
             List<AsyncNodeClient> owners = afterCutover ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
@@ -271,16 +273,16 @@ final class LeftoverRemover {
                 servers.keepAlive();
             });
             try {
-                servers.deleteLeavingKeys(holders, leaving, known, stable, batch -> {
+                servers.deleteLeavingKeys(sources, leaving, known, stable, batch -> {
                     deleted.addAndGet(batch);
                     owners.forEach(LeftoverRemover::requireConnected);
                 });
             } finally {
                 job.stats().addRemoved(deleted.getAndSet(0));
             }
-            // While originals remain, the new owners must keep the hold's fence.
+            // While originals remain, the new owners must keep the fence that was set for the cutover.
             waiter.awaitAll(
-                    holders.stream()
+                    sources.stream()
                             .filter(client -> skipReasons.isEmpty() || !owners.contains(client))
                             .toList(),
                     client -> client.raiseFence(stable.version()));

@@ -13,12 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One attempt to move unreplicated keys: copy them in the background, then cut over once. Only the sources serve until
- * the cutover. Any failure throws {@link MoveException}, and the {@link Mover} starts over.
+ * One attempt to move unreplicated keys. It copies them in the background, and then cuts over during a hold (a short
+ * pause of commands on the moving keys). Only the sources serve until the cutover. Any failure throws
+ * {@link MoveException}, and the {@link Mover} starts over.
  */
 final class Move implements Cutover.Copy {
 
-    /** Lets the held client commands run before the mover uses the servers again. */
+    /** Delay after the cutover that lets paused client commands run before the mover uses the servers again. */
     private static final Duration POST_CUTOVER_DELAY = Duration.ofMillis(50);
 
     private final MovePublisher publisher;
@@ -53,7 +54,10 @@ final class Move implements Cutover.Copy {
         this.pauses = new BigKeyPauses(job, copier, barrier, startRevision.version(), this::reportBigKeys);
     }
 
-    /** Publishes the start of the move and acts only under that version (rule M1). Returns after the cutover. */
+    /**
+     * Publishes the start of the move and acts only under that version (rule M1 in docs/design/resharding.md). Returns
+     * after the cutover.
+     */
     static KnownKeys attempt(MoveJob job, Revision current, MovingKeys moving) {
         Participants participants = Participants.of(moving);
         job.stats().beginStep(Step.BEGIN);
@@ -85,7 +89,7 @@ final class Move implements Cutover.Copy {
         waiter.await(copier.copy());
         stats.beginStep(Step.COMPARE);
         stats.recordVerification(waiter.await(copier.compare()));
-        new Durability(job).ensure(servers.sources(), servers.targets());
+        new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         replicas.await();
         warmUpHold();
 
@@ -107,9 +111,9 @@ final class Move implements Cutover.Copy {
     public boolean complete(Revision holding, Duration timeout) {
         stats.beginStep(Step.LAST_COPY);
         CompletableFuture<Boolean> lastCopy = copier.finish();
-        if (!waiter.isDoneWithin(lastCopy, timeout) || !waiter.await(lastCopy)) {
+        if (!waiter.awaitWithin(lastCopy, timeout) || !waiter.await(lastCopy)) {
             release(holding);
-            stats.notice("a hold was released because copying the last changes would take too long: retrying");
+            stats.reportNotice("a hold was released because copying the last changes would take too long: retrying");
             waiter.await(lastCopy);
             return false;
         }
@@ -135,12 +139,12 @@ final class Move implements Cutover.Copy {
                 startRevision,
                 deleted::addAndGet);
         if (deleted.get() > 0 && stats.attempts() == 1) {
-            stats.notice(Formatting.plural(deleted.get(), "stale value was", "stale values were")
+            stats.reportNotice(Formatting.plural(deleted.get(), "stale value was", "stale values were")
                     + " deleted at the new owners");
         }
     }
 
-    /** Runs the hold's code once before clients have to wait for it. */
+    /** Runs the steps of the hold once in advance, so that class loading does not lengthen the real hold. */
     private void warmUpHold() {
         barrier.prepareHold(startRevision.version());
         waiter.await(copier.catchUp());
@@ -148,12 +152,12 @@ final class Move implements Cutover.Copy {
     }
 
     /**
-     * Keeps the originals if a target failed during the cutover. Persists again if there were big keys, of which a
-     * snapshot may have only a part.
+     * Keeps the originals if a target failed during the cutover. Persists the targets again if there were big keys,
+     * because the earlier snapshot may contain partial copies of them.
      */
     private void verifyTargetsAfterCutover() {
         waiter.setPeriodicTask(servers::keepAlive);
-        waiter.pause(POST_CUTOVER_DELAY);
+        waiter.sleep(POST_CUTOVER_DELAY);
         try {
             waiter.awaitAll(servers.targets(), client -> client.execute("PING"));
         } catch (MoveException e) {
@@ -164,7 +168,7 @@ final class Move implements Cutover.Copy {
         }
         reportBigKeys();
         if (hasBigKeys) {
-            new Durability(job).ensure(servers.sources(), servers.targets());
+            new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         }
     }
 
@@ -192,7 +196,7 @@ final class Move implements Cutover.Copy {
         CopyProgress progress = copier.progress();
         stats.recordCopyProgress(progress);
         if (progress.evicted() > 0) {
-            stats.notice("the new owners evicted " + Formatting.plural(progress.evicted(), "key")
+            stats.reportNotice("the new owners evicted " + Formatting.plural(progress.evicted(), "key")
                     + " during the copy: give them more memory");
         }
     }

@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * One connection to each server of a move. They are opened at the start and kept open, because the hold's fence would
- * reject a new connection with the move's starting version.
+ * One connection to each server of a move. The connections are opened at the start and kept open, because during the
+ * cutover the servers reject new connections that have the move's starting version.
  */
 final class MoveConnections implements AutoCloseable {
     private final MoveJob job;
@@ -34,7 +34,7 @@ final class MoveConnections implements AutoCloseable {
 
     MoveConnections(MoveJob job, Revision revision, Participants participants) {
         this.job = job;
-        this.nodes = job.nodesUnder(revision);
+        this.nodes = job.newClientFactory(revision);
         this.participants = participants;
         participants.all().forEach(node -> clients.put(MovingKeys.server(node), nodes.newClient(node)));
     }
@@ -68,7 +68,7 @@ final class MoveConnections implements AutoCloseable {
     }
 
     /** Pings all servers, and returns the failure of each one that does not respond. */
-    Map<AsyncNodeClient, MoveException> unreachable() {
+    Map<AsyncNodeClient, MoveException> findUnreachable() {
         Map<AsyncNodeClient, MoveException> failures = new ConcurrentHashMap<>();
         job.waiter()
                 .awaitAll(
@@ -120,7 +120,7 @@ final class MoveConnections implements AutoCloseable {
             Predicate<byte[]> shouldDelete =
                     key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
             Throttle throttle = job.options().throttle();
-            return known.at(client.node())
+            return known.movedFrom(client.node())
                     .map(keys -> KeyDeleter.remove(nodes, client, keys, shouldDelete, throttle, deleted))
                     .orElseGet(() -> KeyDeleter.remove(nodes, client, shouldDelete, throttle, deleted));
         });

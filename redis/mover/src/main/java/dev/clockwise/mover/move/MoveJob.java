@@ -28,8 +28,8 @@ record MoveJob(
     }
 
     /**
-     * Returns the deadline for a hold or pause that starts now and needs the given time. Routers may abort it after
-     * that.
+     * Returns the deadline for a pause of client commands that starts now and needs the given time. Routers may abort
+     * the move after the deadline.
      */
     Instant deadlineFor(Duration work) {
         return waiter.now().plusMillis(work.plus(options.maxHold()).toMillis());
@@ -39,7 +39,7 @@ record MoveJob(
         return new MoveJob(source, environment, options.withForce(false), waiter, stats, publisher);
     }
 
-    NodeClientFactory nodesUnder(Revision revision) {
+    NodeClientFactory newClientFactory(Revision revision) {
         return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodes());
     }
 }

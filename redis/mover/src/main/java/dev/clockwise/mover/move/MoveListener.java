@@ -3,7 +3,10 @@ package dev.clockwise.mover.move;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.CopyProgress;
 
-/** Receives the progress of a move. It is called on the mover's thread, so a slow listener lengthens the hold. */
+/**
+ * Receives the progress of a move. It is called on the mover's thread, so a slow listener lengthens the pause of
+ * clients at cutover.
+ */
 public interface MoveListener {
     /** Called before each step. */
     default void onStep(Step step) {}

@@ -12,10 +12,10 @@ import java.util.function.UnaryOperator;
  * @param throttle the load limits for copying and deleting
  * @param nodes customizes the connection options
  * @param progress the progress listener
- * @param routerTimeout how long a hold waits for a slow router ({@code --patience}); the hold's deadline is three times
- *     this, and at least 3 s
- * @param forced whether to continue if a router would be fenced out or a target cannot persist its keys
- * @param saves whether to wait until the targets have persisted the copied keys
+ * @param routerTimeout how long a hold (the pause of commands at cutover) waits for a slow router ({@code --patience});
+ *     the hold's deadline is three times this timeout, and at least 3 s
+ * @param forced whether to continue if a lagging router would be locked out or a target cannot persist its keys
+ * @param waitsForPersistence whether to wait until the targets have persisted the copied keys
  */
 public record MoveOptions(
         String command,
@@ -24,7 +24,7 @@ public record MoveOptions(
         MoveListener progress,
         Duration routerTimeout,
         boolean forced,
-        boolean saves) {
+        boolean waitsForPersistence) {
 
     /** Returns options with the default throttle, no listener, and a router timeout of one second. */
     public static MoveOptions of(String command) {
@@ -33,23 +33,23 @@ public record MoveOptions(
     }
 
     public MoveOptions withThrottle(Throttle other) {
-        return new MoveOptions(command, other, nodes, progress, routerTimeout, forced, saves);
+        return new MoveOptions(command, other, nodes, progress, routerTimeout, forced, waitsForPersistence);
     }
 
     public MoveOptions withNodes(UnaryOperator<NodeOptions> other) {
-        return new MoveOptions(command, throttle, other, progress, routerTimeout, forced, saves);
+        return new MoveOptions(command, throttle, other, progress, routerTimeout, forced, waitsForPersistence);
     }
 
     public MoveOptions withProgress(MoveListener other) {
-        return new MoveOptions(command, throttle, nodes, other, routerTimeout, forced, saves);
+        return new MoveOptions(command, throttle, nodes, other, routerTimeout, forced, waitsForPersistence);
     }
 
     public MoveOptions withRouterTimeout(Duration other) {
-        return new MoveOptions(command, throttle, nodes, progress, other, forced, saves);
+        return new MoveOptions(command, throttle, nodes, progress, other, forced, waitsForPersistence);
     }
 
     public MoveOptions withForce(boolean other) {
-        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, other, saves);
+        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, other, waitsForPersistence);
     }
 
     public MoveOptions withSaving(boolean other) {

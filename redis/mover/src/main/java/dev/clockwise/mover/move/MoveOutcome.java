@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * The result of a move.
  *
  * @param status how the move ended
- * @param problem why the move failed or was overtaken, or why leftover keys remain; otherwise null
+ * @param problem why the move failed or was superseded, or why leftover keys remain; otherwise null
  * @param originalsKept whether the originals were kept because a new owner may have lost keys
  * @param revision the newest revision that the mover has seen
  * @param keys the number of keys copied
  * @param bytes the number of bytes copied
  * @param removed the number of leftover keys deleted
- * @param compared the number of values verified before the hold
- * @param hold the longest hold, including the publishes that start and end it
+ * @param compared the number of values verified before the cutover
+ * @param hold the longest pause of commands for a cutover, including the time to publish its start and end
  * @param pause the longest write pause for big keys
  * @param duration the total time
  * @param attempts how often the copy was started

@@ -30,7 +30,7 @@ final class MovePublisher {
 
     private @Nullable Revision lastPublished;
     private @Nullable Revision cutover;
-    private @Nullable Revision hold;
+    private @Nullable Revision holdRevision;
 
     MovePublisher(TopologySource source, String command, MoveWaiter waiter, MoveStats stats) {
         this.source = source;
@@ -46,7 +46,7 @@ final class MovePublisher {
             try {
                 return waiter.awaitIgnoringStop(source.read());
             } catch (DocumentException e) {
-                if (waiter.isStopped() || waiter.since(start).compareTo(STORE_TIMEOUT) > 0) {
+                if (waiter.isStopped() || waiter.elapsedSince(start).compareTo(STORE_TIMEOUT) > 0) {
                     throw new MoveException(String.valueOf(e.getMessage()), e);
                 }
                 waiter.backOff(tries);
@@ -67,7 +67,8 @@ final class MovePublisher {
             throw MoveException.retryable(describeChange(e.actual()));
         } catch (DocumentException e) {
             sent.add(next);
-            // Another mover could publish an identical copying revision, but not a hold or a final one.
+            // Another mover could publish an identical copying revision, but not an identical hold (pause of commands)
+            // or final revision.
             boolean uniqueToThisMover = next.deadline().isPresent() || next.state() == Revision.State.PLAIN;
             if (!uniqueToThisMover || !read().equals(next)) {
                 throw MoveException.retryable(String.valueOf(e.getMessage()));
@@ -80,16 +81,16 @@ final class MovePublisher {
         return next;
     }
 
-    /** Publishes the new topology (rule M8). */
+    /** Publishes the new topology (rule M8 in docs/design/resharding.md). */
     void publishCutover() {
-        hold = lastPublished();
+        holdRevision = lastPublished();
         cutover = lastPublished().thenSwitched();
         publish(cutover);
     }
 
     /** Returns the hold revision that preceded the cutover. */
-    Revision hold() {
-        return Objects.requireNonNull(hold);
+    Revision holdRevision() {
+        return Objects.requireNonNull(holdRevision);
     }
 
     /** Returns whether the cutover was applied, even if the store's reply was lost. */
@@ -115,8 +116,8 @@ final class MovePublisher {
     }
 
     /**
-     * Returns whether an operator or another mover has published since this mover did, in which case this one must
-     * stop. A router that aborts an expired hold does not count.
+     * Returns whether an operator or another mover has published after this mover, which must then stop. A router that
+     * aborts an expired hold does not count.
      */
     boolean isSuperseded(Revision current) {
         if (lastPublished == null || sent.contains(current)) {

@@ -90,11 +90,11 @@ final class MoveRetryLoop {
             return new Cancelled(abortOwnMove(current));
         }
         if (lastFailure != null && (!lastFailure.isRetryable() || attemptsExhausted)) {
-            abortOwnMove(current).ifPresent(job.stats()::notice);
+            abortOwnMove(current).ifPresent(job.stats()::reportNotice);
             return new Failed(lastFailure);
         }
         if (lastFailure != null) {
-            job.stats().notice("restarting the copy: " + lastFailure.getMessage());
+            job.stats().reportNotice("restarting the copy: " + lastFailure.getMessage());
         }
         if (moving.isReplicated()) {
             ReplicatedMove.attempt(job, current, moving);
@@ -113,7 +113,7 @@ final class MoveRetryLoop {
         if (current.next().isPresent() || !hasOriginalOwners(current)) {
             return new Overtaken(changed + ", so this move has ended; no key is lost" + leftoverCopiesHint(current));
         }
-        job.stats().notice(changed + ", which cancels the move");
+        job.stats().reportNotice(changed + ", which cancels the move");
         return new Cancelled(abortOwnMove(current));
     }
 
@@ -133,7 +133,7 @@ final class MoveRetryLoop {
                 + ": when the other change is done, run clockwise audit --remove, and empty a server that is not in the topology";
     }
 
-    /** Aborts this mover's move, and returns why leftover keys remain, if any do. */
+    /** Aborts this mover's move. Returns the reason why keys were left behind, or empty if none were. */
     private Optional<String> abortOwnMove(Revision current) {
         if (job.publisher().hasPublishedNothing() || job.stats().attempts() == 0) {
             return Optional.empty();

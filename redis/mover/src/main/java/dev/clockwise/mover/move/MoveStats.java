@@ -35,8 +35,8 @@ final class MoveStats {
         void update(boolean active, long nowNanos) {
             if (!running) {
                 startedAtNanos = nowNanos;
-            } else if (waiter.since(startedAtNanos).compareTo(time) > 0) {
-                time = waiter.since(startedAtNanos);
+            } else if (waiter.elapsedSince(startedAtNanos).compareTo(time) > 0) {
+                time = waiter.elapsedSince(startedAtNanos);
             }
             running = active;
         }
@@ -100,7 +100,7 @@ final class MoveStats {
         listener.onRemoved(removed);
     }
 
-    void notice(String message) {
+    void reportNotice(String message) {
         if (!notes.contains(message)) {
             notes.add(message);
             listener.onNotice(message);
@@ -119,7 +119,7 @@ final class MoveStats {
                 compared,
                 hold.time,
                 pause.time,
-                waiter.since(startNanos),
+                waiter.elapsedSince(startNanos),
                 attempts,
                 List.copyOf(notes));
     }

@@ -45,8 +45,8 @@ final class MoveWaiter {
         return loop.ticker().nanoTime();
     }
 
-    Duration since(long nanoTime) {
-        return Duration.ofNanos(nanoTime() - nanoTime);
+    Duration elapsedSince(long startNanos) {
+        return Duration.ofNanos(nanoTime() - startNanos);
     }
 
     Instant now() {
@@ -84,7 +84,7 @@ final class MoveWaiter {
     }
 
     <T> T await(CompletableFuture<T> work) {
-        isDoneWithin(work, Duration.ofNanos(Long.MAX_VALUE));
+        awaitWithin(work, Duration.ofNanos(Long.MAX_VALUE));
         return result(work);
     }
 
@@ -100,8 +100,8 @@ final class MoveWaiter {
         return futures.stream().map(MoveWaiter::result).toList();
     }
 
-    void pause(Duration time) {
-        isDoneWithin(new CompletableFuture<>(), time);
+    void sleep(Duration time) {
+        awaitWithin(new CompletableFuture<>(), time);
     }
 
     /** Waits before a retry. A stop does not end this wait, because the cleanup after a stop retries too. */
@@ -112,18 +112,18 @@ final class MoveWaiter {
         blocker.blockUntil(elapsed);
     }
 
-    boolean isDoneWithin(CompletableFuture<?> work, Duration time) {
+    boolean awaitWithin(CompletableFuture<?> work, Duration time) {
         long start = nanoTime();
         CompletableFuture<?> unused = work.whenComplete((value, error) -> wake.complete(null));
         while (true) {
             CompletableFuture<Void> next = new CompletableFuture<>();
             wake = next;
             failIfStopped();
-            long remainingNanos = time.minus(since(start)).toNanos();
+            long remainingNanos = time.minus(elapsedSince(start)).toNanos();
             if (work.isDone() || remainingNanos <= 0) {
                 return work.isDone();
             }
-            if (since(lastTickNanos).compareTo(TICK) >= 0) {
+            if (elapsedSince(lastTickNanos).compareTo(TICK) >= 0) {
                 lastTickNanos = nanoTime();
                 periodicTask.run();
             }

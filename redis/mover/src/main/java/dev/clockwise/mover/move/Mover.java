@@ -28,7 +28,10 @@ public final class Mover implements AutoCloseable {
     private final Environment environment;
     private final MoveWaiter waiter;
 
-    /** The revision when this mover was created. A cancel applies only to the move in progress then. */
+    /**
+     * The revision at the time this mover was created. A cancel applies only to the move that was in progress at that
+     * time.
+     */
     private final Revision initialRevision;
 
     private @Nullable EventLoops ownedLoops;
@@ -75,8 +78,8 @@ public final class Mover implements AutoCloseable {
         return run(job -> {
             Revision current = job.publisher().read();
             if (!enableReplication && current.storedReplicas() == 1) {
-                StrayKeyRemoval.requireNoCopies(current.topology());
-                StrayKeyRemoval.requireNoCopies(after);
+                StrayKeyRemoval.requireNoClientReplicas(current.topology());
+                StrayKeyRemoval.requireNoClientReplicas(after);
             }
             MovingKeys moving = owners.withCopies(current.storedReplicas(), after.replicas());
             if (LastMove.equalIgnoringEpoch(current.topology(), after)
@@ -93,12 +96,12 @@ public final class Mover implements AutoCloseable {
                     .filter(next -> LastMove.equalIgnoringEpoch(next, after))
                     .isEmpty()) {
                 Cleanup.abortAndCleanUp(job, current, Trust.of(before, after))
-                        .ifPresent(error -> job.stats().notice("cleanup of the previous move: " + error));
+                        .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
             }
             MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
             if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN) {
                 Cleanup.tryRemoval(job, () -> ReplicatedMove.deleteReplicationState(job, moving))
-                        .ifPresent(job.stats()::notice);
+                        .ifPresent(job.stats()::reportNotice);
             }
             return outcome;
         });
@@ -118,8 +121,8 @@ public final class Mover implements AutoCloseable {
     }
 
     /**
-     * Brings all nodes back in sync after more of them have lost data than replication tolerates. Each key gets the
-     * value from its most recently in-sync holder. Fails if that would lose more than {@code accepted}.
+     * Brings all nodes back in sync after more nodes have lost data than replication tolerates. Each key is restored
+     * from the server that was in sync most recently. Fails if that would lose more than {@code accepted}.
      */
     public MoveOutcome recover(RecoveryLoss accepted) {
         MoveJob job = MoveJob.of(source, environment, options, waiter);
@@ -183,7 +186,7 @@ public final class Mover implements AutoCloseable {
     private MoveOutcome finish(MoveJob job, MoveRetryLoop.Result result) {
         if (result instanceof MoveRetryLoop.Switched switched) {
             Runnable removal =
-                    () -> LeftoverRemover.removeOriginals(job, job.publisher().hold(), switched.originals());
+                    () -> LeftoverRemover.removeOriginals(job, job.publisher().holdRevision(), switched.originals());
             return outcome(job, Status.MOVED, Cleanup.tryRemoval(job, removal));
         } else if (result instanceof MoveRetryLoop.SwitchedWithFault switched) {
             return outcome(job, Status.MOVED, Cleanup.describeLeftovers(job, switched.fault()));
@@ -198,12 +201,12 @@ public final class Mover implements AutoCloseable {
                 ((MoveRetryLoop.Failed) result).failure().getMessage() + "; no key has changed its owner");
     }
 
-    private MoveOutcome outcome(MoveJob job, Status end, Optional<String> error) {
-        return job.stats().outcome(end, error.orElse(null), source.current());
+    private MoveOutcome outcome(MoveJob job, Status status, Optional<String> error) {
+        return job.stats().outcome(status, error.orElse(null), source.current());
     }
 
-    private MoveOutcome outcome(MoveJob job, Status end, String error) {
-        return outcome(job, end, Optional.of(error));
+    private MoveOutcome outcome(MoveJob job, Status status, String error) {
+        return outcome(job, status, Optional.of(error));
     }
 
     @Override

@@ -26,18 +26,21 @@ import java.util.stream.Stream;
 
 /**
  * Implements {@code clockwise recover}: resyncs all out-of-sync nodes and makes all keys available again, even those
- * without a complete copy. Routers never do this automatically, because it accepts data loss. It is safe to interrupt,
- * because the topology document records which holder was in sync last.
+ * without a complete copy. Routers never do this automatically, because it accepts data loss. A recovery is safe to
+ * interrupt, because the topology document records which server was in sync last.
  */
 final class Recovery {
 
     private static final int MAX_ATTEMPTS = 8;
 
-    /** Routers that publish during a recovery get this long to finish promoting the nodes. */
+    /**
+     * Backoff between attempts, which gives a router that published during the recovery time to finish promoting the
+     * nodes.
+     */
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 4_000);
 
-    /** How long routers hold writes before the primaries change. */
-    private static final Duration PROMOTION_HOLD = Duration.ofMillis(200);
+    /** How long routers pause writes before the primaries change. */
+    private static final Duration PROMOTION_PAUSE = Duration.ofMillis(200);
 
     private final MoveJob job;
 
@@ -57,7 +60,10 @@ final class Recovery {
         return planLatest().loss();
     }
 
-    /** Plans from the latest revision. Starts over if a router publishes meanwhile, because its fence rejects the older one. */
+    /**
+     * Plans from the latest revision. Starts over if a router publishes in the meantime, because the servers then
+     * reject the older version.
+     */
     private Plan planLatest() {
         Revision current = job.publisher().read();
         for (int attempt = 1; ; attempt++) {
@@ -74,14 +80,14 @@ final class Recovery {
     }
 
     private Plan plan(Revision current) {
-        Replication section = current.then(current.topology())
+        Replication replicationState = current.then(current.topology())
                 .replication()
                 .orElseThrow(() ->
                         new MoveException("the topology is not replicated, so there are no replicas to recover from:"
                                 + " begin replication with clockwise move --replicas 2"));
         Map<String, Incarnation> incarnations;
         try (MoveConnections servers = new MoveConnections(job, current, allActive(current))) {
-            servers.unreachable().values().stream().findFirst().ifPresent(failure -> {
+            servers.findUnreachable().values().stream().findFirst().ifPresent(failure -> {
                 throw new MoveException(
                         failure.getMessage() + "; a recovery needs every node: start a server there, even an empty"
                                 + " one, or give the node another address with clockwise topology apply");
@@ -91,21 +97,21 @@ final class Recovery {
         }
         Function<Member, Incarnation> incarnationOf = member -> Objects.requireNonNull(incarnations.get(
                 MovingKeys.server(current.topology().node(member.id()).orElseThrow())));
-        List<Member> restarted = section.members().stream()
+        List<Member> restarted = replicationState.members().stream()
                 .filter(member -> !incarnationOf.apply(member).name().equals(member.incarnation()))
                 .toList();
-        section = section.withFailed(current.topology(), restarted, current.version() + 1);
+        replicationState = replicationState.withFailed(current.topology(), restarted, current.version() + 1);
         for (Member member : restarted) {
-            section = section.withRestarted(
+            replicationState = replicationState.withRestarted(
                     member.id(),
                     incarnationOf.apply(member).name(),
                     incarnationOf.apply(member).previous());
         }
         Membership joining = Membership.of(
-                current.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
-        boolean resynced = section.outages().isEmpty()
-                && section.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
-        return new Plan(current, joining, resynced, loss(joining));
+                current.thenMembers(replicationState.withNotInSync(member -> member.withState(Member.State.JOINING))));
+        boolean resynced = replicationState.outages().isEmpty()
+                && replicationState.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
+        return new Plan(current, joining, resynced, estimateLoss(joining));
     }
 
     private static Participants allActive(Revision revision) {
@@ -114,12 +120,12 @@ final class Recovery {
         return new Participants(active, active);
     }
 
-    private static RecoveryLoss loss(Membership joining) {
-        Replication section = joining.section();
+    private static RecoveryLoss estimateLoss(Membership joining) {
+        Replication replicationState = joining.replicationState();
         Map<String, Member> members = new TreeMap<>();
         Stream.concat(
-                        section.outages().stream().flatMap(outage -> outage.unresolved().stream()),
-                        section.notInSync().stream())
+                        replicationState.outages().stream().flatMap(outage -> outage.unresolved().stream()),
+                        replicationState.notInSync().stream())
                 .forEach(member -> members.putIfAbsent(member.id(), member));
         long latest = members.values().stream().mapToLong(Member::since).max().orElse(0);
         ReplicaSet replicaSet = new ReplicaSet();
@@ -157,7 +163,7 @@ final class Recovery {
                 if (plan.loss().affected() > accepted.affected() || plan.loss().gone() > accepted.gone()) {
                     throw new MoveException("the data loss is now greater than what was accepted");
                 }
-                if (!plan.loss().isNothingToDo()) {
+                if (!plan.loss().isFullyInSync()) {
                     promote(plan.resynced() ? plan.current() : resync(plan.joining()));
                 }
                 return;
@@ -165,8 +171,8 @@ final class Recovery {
                 if (!e.isRetryable() || tries == MAX_ATTEMPTS) {
                     throw e;
                 }
-                job.stats().notice("restarting the recovery: " + e.getMessage());
-                job.waiter().pause(RETRY_BACKOFF.delay(tries));
+                job.stats().reportNotice("restarting the recovery: " + e.getMessage());
+                job.waiter().sleep(RETRY_BACKOFF.delay(tries));
             }
         }
     }
@@ -182,13 +188,15 @@ final class Recovery {
         job.stats().beginStep(Step.SWITCH);
         return job.publisher()
                 .publish(started.thenMembers(
-                        joining.section().withNotInSync(member -> member.withState(Member.State.PROMOTING))));
+                        joining.replicationState().withNotInSync(member -> member.withState(Member.State.PROMOTING))));
     }
 
-    private void promote(Revision hold) {
-        job.waiter().pause(PROMOTION_HOLD);
+    private void promote(Revision promoting) {
+        job.waiter().sleep(PROMOTION_PAUSE);
         job.publisher()
-                .publish(hold.thenMembers(
-                        hold.replication().orElseThrow().withPromoted(hold.topology(), hold.version() + 1, true)));
+                .publish(promoting.thenMembers(promoting
+                        .replication()
+                        .orElseThrow()
+                        .withPromoted(promoting.topology(), promoting.version() + 1, true)));
     }
 }

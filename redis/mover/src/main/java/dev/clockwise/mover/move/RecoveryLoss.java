@@ -9,12 +9,12 @@ import java.util.List;
  * @param members the nodes that are out of sync or have restarted, as the recovery would publish them
  * @param restarted the fraction whose best copy was in sync until its server restarted, and so lacks unpersisted writes
  * @param outdated the fraction whose best copy was out of sync, and so lacks all later writes
- * @param gone the fraction whose holders all came back empty
+ * @param gone the fraction whose servers have all lost their data
  */
 public record RecoveryLoss(List<Member> members, double restarted, double outdated, double gone) {
 
     /** Returns whether all nodes are in sync. */
-    public boolean isNothingToDo() {
+    public boolean isFullyInSync() {
         return members.isEmpty();
     }
 

@@ -28,13 +28,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One attempt to move keys that are replicated before or after the move (rule K14). Routers also replicate each write
- * to the key's new holders, so one resync and one cutover suffice. Any failure throws {@link MoveException}, and the
- * {@link Mover} starts over.
+ * One attempt to move keys that are replicated before or after the move (rule K14 in docs/design/replication.md).
+ * Routers also replicate each write to the key's new servers, so one resync and one cutover suffice. Any failure throws
+ * {@link MoveException}, and the {@link Mover} starts over.
  */
 final class ReplicatedMove implements Cutover.Copy {
 
-    /** The time allowed for in-flight writes to reach their replicas once all routers are holding new commands. */
+    /** Time allowed for in-flight writes to reach their replicas once all routers have paused new commands. */
     private static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
     private final MoveJob job;
@@ -42,10 +42,13 @@ final class ReplicatedMove implements Cutover.Copy {
     private final Revision startRevision;
     private final Membership membership;
     private final MoveConnections servers;
-    private final ReplicationSteps replicas;
+    private final ReplicationSteps replicationSteps;
     private final FenceBarrier barrier;
 
-    /** If set, routers that are still on the previous version do not replicate at all. */
+    /**
+     * Whether this move turns replication on. If so, routers that are still on the previous version do not replicate at
+     * all.
+     */
     private final boolean enablesReplication;
 
     private ReplicatedMove(MoveJob job, Revision startRevision, Membership membership, MoveConnections servers) {
@@ -54,16 +57,16 @@ final class ReplicatedMove implements Cutover.Copy {
         this.startRevision = startRevision;
         this.membership = membership;
         this.servers = servers;
-        this.replicas = new ReplicationSteps(job, servers);
+        this.replicationSteps = new ReplicationSteps(job, servers);
         this.enablesReplication = startRevision.storedReplicas() == 1;
-        // Never force this: a lagging router may be too old to parse the document, and could then use a server that has
-        // lost its fence.
+        // Ignore --force when enabling replication: a lagging router may be too old to parse the document, and could
+        // then use a server that has lost its fence (its minimum topology version).
         this.barrier = new FenceBarrier(enablesReplication ? job.withoutForce() : job, servers);
     }
 
     /** Runs the attempt, and returns after the cutover. */
     static void attempt(MoveJob job, Revision current, MovingKeys moving) {
-        Participants participants = Participants.of(moving).inSyncUnder(current);
+        Participants participants = Participants.of(moving).excludingOutOfSync(current);
         job.stats().beginStep(Step.BEGIN);
         Revision copying = current.thenCopying(moving.after().topology());
         Map<String, Incarnation> incarnations;
@@ -76,8 +79,8 @@ final class ReplicatedMove implements Cutover.Copy {
                         .distinct()
                         .count()
                 > 1;
-        copying = copying.withReplication(
-                Optional.of(section(copying, incarnations, job.options().forced())));
+        copying = copying.withReplication(Optional.of(
+                buildReplicationState(copying, incarnations, job.options().forced())));
         Membership membership = Membership.of(copying);
         Revision startRevision = Cutover.begin(job, copying);
         try (MoveConnections servers = new MoveConnections(job, startRevision, participants)) {
@@ -85,20 +88,21 @@ final class ReplicatedMove implements Cutover.Copy {
         }
     }
 
-    /** Builds the replication section for the move. Servers that stay keep their sync state. */
-    private static Replication section(Revision copying, Map<String, Incarnation> incarnations, boolean forced) {
+    /** Builds the replication state for the move. Servers that remain in the topology keep their sync state. */
+    private static Replication buildReplicationState(
+            Revision copying, Map<String, Incarnation> incarnations, boolean forced) {
         Topology before = copying.topology();
         Topology after = copying.next().orElseThrow();
-        Function<Node, Member> fresh = node -> Member.inSync(
+        Function<Node, Member> newMember = node -> Member.inSync(
                 node.id(),
                 Objects.requireNonNull(incarnations.get(MovingKeys.server(node)))
                         .name(),
                 copying.version());
-        Replication currentSection = copying.replication()
-                .filter(section -> section.replicas() > 1)
+        Replication currentState = copying.replication()
+                .filter(replicationState -> replicationState.replicas() > 1)
                 .orElseGet(() ->
-                        Replication.of(before, 1, active(before).map(fresh).toList()));
-        for (PreflightFinding finding : SyncStateChecks.check(before, currentSection, after)) {
+                        Replication.of(before, 1, active(before).map(newMember).toList()));
+        for (PreflightFinding finding : SyncStateChecks.check(before, currentState, after)) {
             if (finding.level() == PreflightFinding.Level.REFUSED
                     || (finding.level() == PreflightFinding.Level.RISK && !forced)) {
                 throw new MoveException(finding.text());
@@ -106,20 +110,20 @@ final class ReplicatedMove implements Cutover.Copy {
         }
         Map<String, Member> byServer = new HashMap<>();
         for (Node node : active(before).toList()) {
-            Member member = currentSection.member(node.id()).orElseThrow();
+            Member member = currentState.member(node.id()).orElseThrow();
             byServer.put(MovingKeys.server(node), member);
             if (member.isInSync()
-                    && !member.incarnation().equals(fresh.apply(node).incarnation())) {
+                    && !member.incarnation().equals(newMember.apply(node).incarnation())) {
                 throw new MoveException(
                         AsyncNodeClient.describe(node) + " has restarted or was flushed, and no router has failed it"
                                 + " over: start a router, or run clockwise recover");
             }
         }
-        return currentSection.movingTo(active(after)
+        return currentState.movingTo(active(after)
                 .map(node -> {
                     Member known = byServer.get(MovingKeys.server(node));
                     return known == null
-                            ? fresh.apply(node)
+                            ? newMember.apply(node)
                             : new Member(node.id(), known.incarnation(), known.state(), known.since(), known.missing());
                 })
                 .toList());
@@ -133,7 +137,7 @@ final class ReplicatedMove implements Cutover.Copy {
         job.waiter().setPeriodicTask(this::checkLiveness);
         requireRouters();
         if (mixedFormats) {
-            replicas.requireCurrentRouters();
+            replicationSteps.requireCurrentRouters();
         }
         job.stats().beginStep(Step.CLEAN);
         barrier.fenceOldMovers(startRevision.version());
@@ -141,10 +145,10 @@ final class ReplicatedMove implements Cutover.Copy {
             throw MoveException.retryable("a router has not seen the move");
         }
         job.stats().beginStep(Step.COPY);
-        replicas.resync(membership, Resync.OnLoss.USE_BEST_COPY);
+        replicationSteps.resync(membership, Resync.OnLoss.USE_BEST_COPY);
         job.waiter().setPeriodicTask(this::checkLiveness);
         if (startRevision.nextStoredReplicas() == 1) {
-            new Durability(job).ensure(servers.sources(), servers.targets());
+            new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         }
         barrier.prepareHold(startRevision.version());
         if (!new Cutover(job, servers, barrier, startRevision.version()).run(this)) {
@@ -172,14 +176,14 @@ final class ReplicatedMove implements Cutover.Copy {
         return DRAIN_TIME;
     }
 
-    /** Only waits for in-flight writes. The new holders receive every write, so nothing is left to copy. */
+    /** Waits for in-flight writes. The new servers receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        job.waiter().pause(DRAIN_TIME);
+        job.waiter().sleep(DRAIN_TIME);
         if (holding.nextStoredReplicas() == 1) {
             // Without replication, no router raises the servers' version. Raise it here, so that a delayed copy cannot
             // overwrite a newer write.
-            replicas.enterVersion(membership.withVersion(holding.version() + 1));
+            replicationSteps.recordVersion(membership.withVersion(holding.version() + 1));
         }
         return true;
     }
@@ -219,7 +223,7 @@ final class ReplicatedMove implements Cutover.Copy {
     private static CompletableFuture<?> deleteReplicationState(AsyncNodeClient client, Revision stable) {
         return client.execute("HGET", ReservedKeys.REPLICATION, "incarnation").thenCompose(name -> {
             boolean inUse = stable.replication().stream()
-                    .flatMap(section -> section.members().stream())
+                    .flatMap(replicationState -> replicationState.members().stream())
                     .anyMatch(member -> member.incarnation().equals(name.toString()));
             return inUse
                     ? CompletableFuture.completedFuture(name)

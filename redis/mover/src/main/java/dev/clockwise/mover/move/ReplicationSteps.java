@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 /** Runs replication protocol operations over a mover's connections. Failures are thrown as {@link MoveException}. */
 final class ReplicationSteps {
 
-    /** A current router reports itself at each server once a second. */
+    /**
+     * Number of polls before a router is considered outdated. Routers of the current release report to each server once
+     * per second.
+     */
     private static final int ROUTER_POLLS = 30;
 
     private static final Duration ROUTER_POLL_INTERVAL = Duration.ofMillis(100);
@@ -38,11 +41,14 @@ final class ReplicationSteps {
         this.servers = servers;
     }
 
-    /** Returns the incarnation of each server by address, assigning new ones as needed. */
+    /**
+     * Returns each server's incarnation (an id that changes on each restart or flush) by address, assigning new ids as
+     * needed.
+     */
     Map<String, Incarnation> claimIncarnations(Revision revision) {
         Map<String, String> published = new HashMap<>();
         revision.replication().stream()
-                .flatMap(section -> section.members().stream())
+                .flatMap(replicationState -> replicationState.members().stream())
                 .forEach(member -> revision.topology()
                         .node(member.id())
                         .ifPresent(node -> published.put(MovingKeys.server(node), member.incarnation())));
@@ -77,13 +83,16 @@ final class ReplicationSteps {
             if (outdated.isEmpty()) {
                 return;
             }
-            job.waiter().pause(ROUTER_POLL_INTERVAL);
+            job.waiter().sleep(ROUTER_POLL_INTERVAL);
         }
         throw new MoveException("the servers have different DUMP formats, and router " + Formatting.list(outdated, 3)
                 + " runs an older release that cannot copy between them: upgrade it first");
     }
 
-    /** Copies the keys that new or joining replicas lack (rule K12). Fails if the topology changes in the meantime. */
+    /**
+     * Copies the keys that new or joining replicas lack (rule K12 in docs/design/replication.md). Fails if the topology
+     * changes in the meantime.
+     */
     void resync(Membership membership, Resync.OnLoss onLoss) {
         Resync resync = new Resync(
                 membership,
@@ -97,7 +106,7 @@ final class ReplicationSteps {
                         .sum();
         long start = job.waiter().nanoTime();
         Runnable report = () -> job.stats()
-                .recordCopyProgress(progress(resync, toScan, job.waiter().since(start)));
+                .recordCopyProgress(progress(resync, toScan, job.waiter().elapsedSince(start)));
         job.waiter().setPeriodicTask(() -> {
             report.run();
             job.publisher().requireCurrent(membership.revision());
@@ -109,14 +118,16 @@ final class ReplicationSteps {
     }
 
     private static CopyProgress progress(Resync resync, long toScan, Duration spent) {
-        double fractionDone = Math.min(1, (1.0 + resync.scanned()) / (1.0 + toScan));
+        double fractionDone = Math.min(1, (1.0 + resync.scannedKeys()) / (1.0 + toScan));
         Duration remaining = Duration.ofMillis((long) (spent.toMillis() * (1 - fractionDone) / fractionDone));
-        long expected = fractionDone > 0.5 ? (long) (resync.keys() / (2 * fractionDone - 1)) : resync.keys();
-        return new CopyProgress(resync.keys(), resync.bytes(), expected, 0, remaining, remaining.multipliedBy(2), 0);
+        long expected =
+                fractionDone > 0.5 ? (long) (resync.copiedKeys() / (2 * fractionDone - 1)) : resync.copiedKeys();
+        return new CopyProgress(
+                resync.copiedKeys(), resync.copiedBytes(), expected, 0, remaining, remaining.multipliedBy(2), 0);
     }
 
-    /** Raises the version at all servers, so that they refuse older copies. */
-    void enterVersion(Membership membership) {
+    /** Raises the topology version on all servers, so that they reject older copies. */
+    void recordVersion(Membership membership) {
         job.waiter()
                 .awaitAll(
                         membership.holders().stream()
@@ -129,7 +140,7 @@ final class ReplicationSteps {
     }
 
     private <T> CompletableFuture<T> inLoop(String subject, Supplier<CompletableFuture<T>> step) {
-        return servers.nodes().inLoop(step).exceptionally(error -> {
+        return servers.nodes().runOnEventLoop(step).exceptionally(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             if (cause instanceof MoveException moveError) {
                 throw moveError;

@@ -18,14 +18,14 @@ import java.util.regex.Pattern;
 
 /**
  * A mover process that is still deleting leftover keys. It may see a new topology later than the routers do, and delete
- * keys that they have written. A new move fences it out, but any other topology change must wait for it.
+ * keys that they have written. A new move disconnects that mover, but any other topology change must wait for it.
  *
  * @param node a node that the mover is connected to
  * @param address the mover's client address
  * @param process the mover's process id
  */
 public record RunningCleanup(Node node, String address, String process) {
-    /** Nodes are queried only if one of this many recent versions belongs to a move. */
+    /** Number of recent topology versions to search for a move. The nodes are queried only if a move is found. */
     private static final int RECENT_VERSIONS = 4;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

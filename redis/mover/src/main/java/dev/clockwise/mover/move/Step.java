@@ -4,7 +4,7 @@ package dev.clockwise.mover.move;
 public enum Step {
     /** The start of the move is published. */
     BEGIN,
-    /** Earlier movers are fenced out, and stale values are deleted from the targets. */
+    /** Earlier movers are locked out, and stale values are deleted from the targets. */
     CLEAN,
     /** Keys are copied while their current owners serve them. */
     COPY,
@@ -16,7 +16,7 @@ public enum Step {
     PAUSE,
     /** Routers pause the commands for all moving keys. */
     HOLD,
-    /** Routers confirm the hold, and lagging ones are fenced out. */
+    /** Routers confirm that they have paused, and lagging routers are locked out. */
     SEAL,
     /** The last changes are copied. */
     LAST_COPY,

@@ -33,19 +33,19 @@ final class TargetReplicas {
         long start = waiter.nanoTime();
         for (int i = 0; i < targets.size(); i++) {
             AsyncNodeClient target = targets.get(i);
-            long expected = connected(before.get(i));
-            long written = first.get(i).number("master_repl_offset");
-            for (String lagging = findLaggingReplica(first.get(i), written, expected);
+            long expected = connectedReplicas(before.get(i));
+            long targetOffset = first.get(i).number("master_repl_offset");
+            for (String lagging = findLaggingReplica(first.get(i), targetOffset, expected);
                     !lagging.isEmpty();
-                    lagging = findLaggingReplica(waiter.await(target.info("replication")), written, expected)) {
-                if (waiter.since(start).compareTo(TIMEOUT) > 0) {
+                    lagging = findLaggingReplica(waiter.await(target.info("replication")), targetOffset, expected)) {
+                if (waiter.elapsedSince(start).compareTo(TIMEOUT) > 0) {
                     onTimeout(
                             job,
                             lagging + " of node " + target.node().quotedId() + " lacks the copy after "
                                     + TIMEOUT.toSeconds() + " s");
                     break;
                 }
-                waiter.pause(POLL_INTERVAL);
+                waiter.sleep(POLL_INTERVAL);
             }
         }
     }
@@ -54,10 +54,10 @@ final class TargetReplicas {
         if (!job.options().forced()) {
             throw new MoveException(message + ": repair or detach it and run the move again, or add --force");
         }
-        job.stats().notice(message);
+        job.stats().reportNotice(message);
     }
 
-    private static long connected(InfoReply info) {
+    private static long connectedReplicas(InfoReply info) {
         return info.number("connected_slaves");
     }
 
@@ -70,6 +70,6 @@ final class TargetReplicas {
                 return "replica " + replica.group(1) + ":" + replica.group(2);
             }
         }
-        return connected(info) < expected ? "a disconnected replica" : "";
+        return connectedReplicas(info) < expected ? "a disconnected replica" : "";
     }
 }

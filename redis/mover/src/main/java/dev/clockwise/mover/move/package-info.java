@@ -3,7 +3,7 @@
  * implement the protocol.
  *
  * <p>{@code MovePublisher} updates the topology store, {@code MoveConnections} holds the server connections,
- * {@code FenceBarrier} fences out outdated processes, {@code Durability} waits for persistence, and
+ * {@code FenceBarrier} locks out processes with an outdated topology, {@code Durability} waits for persistence, and
  * {@code LeftoverRemover} deletes the old keys. All blocking goes through {@code MoveWaiter}.
  */
 @NullMarked

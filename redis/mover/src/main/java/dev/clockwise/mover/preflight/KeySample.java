@@ -29,13 +29,13 @@ final class KeySample {
     private final String server;
     private final long total;
 
-    /** The source servers. A replicated key is counted only by the first of them in its preference list. */
+    /** The source servers. A replicated key is counted only on the first source in its preference list. */
     private final Set<String> sources;
 
     /** The number of sampled keys that move, by target server. */
     private final Map<String, Long> leaving = new HashMap<>();
 
-    private final List<BigKey> big = new ArrayList<>();
+    private final List<BigKey> bigKeys = new ArrayList<>();
     private long conflicting;
     private double meanSmallKeyBytes;
 
@@ -84,7 +84,7 @@ final class KeySample {
                 conflicting++;
             }
         }
-        big.addAll(client.await("EVAL", BigKey.findAmong(client.async(), copied)));
+        bigKeys.addAll(client.await("EVAL", BigKey.findAmong(client.async(), copied)));
     }
 
     private boolean isSource(byte[] key) {
@@ -96,9 +96,9 @@ final class KeySample {
 
     /** Returns the servers that gain a key. */
     private List<String> targets(byte[] key) {
-        List<String> holders = moving.fromServers(key);
+        List<String> currentServers = moving.fromServers(key);
         return moving.toServers(key).stream()
-                .filter(candidate -> !holders.contains(candidate))
+                .filter(candidate -> !currentServers.contains(candidate))
                 .toList();
     }
 
@@ -108,18 +108,18 @@ final class KeySample {
     }
 
     /** Returns the sampled big keys that the move copies. */
-    List<BigKey> bigToCopy() {
-        return big.stream().filter(key -> !targets(key.key()).isEmpty()).toList();
+    List<BigKey> bigKeysToCopy() {
+        return bigKeys.stream().filter(key -> !targets(key.key()).isEmpty()).toList();
     }
 
     /** Returns the sampled big keys that the move copies or that are replicated after it. */
-    List<BigKey> big() {
-        return big;
+    List<BigKey> bigKeys() {
+        return bigKeys;
     }
 
     /**
-     * Returns the number of moving keys that already exist on this server as their target, and that the move would
-     * delete.
+     * Returns the number of keys that would move to this server but already exist on it. The move deletes the existing
+     * values.
      */
     long conflictingKeys() {
         return extrapolate(conflicting);
@@ -136,7 +136,7 @@ final class KeySample {
     long bytesTo(Node target) {
         String targetServer = MovingKeys.server(target);
         return Math.round(keysTo(target) * meanSmallKeyBytes)
-                + big.stream()
+                + bigKeys.stream()
                         .filter(key -> targets(key.key()).contains(targetServer))
                         .mapToLong(BigKey::bytes)
                         .sum();

@@ -13,16 +13,16 @@ import java.util.concurrent.CompletableFuture;
  * The commands of a move that a server forbids. They are probed inside a discarded transaction, so none is executed.
  *
  * @param known false if the server rejects MULTI
- * @param missing the required commands that the ACL forbids
- * @param removed the required commands that the server does not have
+ * @param forbidden the required commands that the ACL forbids
+ * @param unsupported the required commands that the server does not have
  * @param maySave whether {@code BGSAVE} is allowed
  * @param mayAnnounce whether the cutover announcement channel is allowed
  * @param mayUnblock whether {@code CLIENT UNBLOCK} is allowed
  */
 record MovePermissions(
         boolean known,
-        List<String> missing,
-        List<String> removed,
+        List<String> forbidden,
+        List<String> unsupported,
         boolean maySave,
         boolean mayAnnounce,
         boolean mayUnblock) {
@@ -32,7 +32,10 @@ record MovePermissions(
             TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
     private static final String TARGET_COMMANDS = COMMON_COMMANDS + ", MSET k v, RESTORE k 0 v";
 
-    /** Adds the commands of {@code node.lua} and of a resync. With replication, every server is a target. */
+    /**
+     * The target commands, plus those that {@code node.lua} and a resync use. With replication, every server is a
+     * target.
+     */
     private static final String REPLICATION_COMMANDS = TARGET_COMMANDS
             + ", EVALSHA s 0, PERSIST k, HGET k f, HMGET k f, HGETALL k, HLEN k, HSET k f v, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
 
@@ -55,7 +58,7 @@ record MovePermissions(
                 ? queue(client, "UNLINK " + String.join(" ", ReservedKeys.ALL))
                 : CompletableFuture.completedFuture("");
         client.call("DISCARD");
-        List<String> removed = replies.entrySet().stream()
+        List<String> unsupported = replies.entrySet().stream()
                 .filter(entry -> entry.getValue().join().matches(".*unknown (sub)?command.*"))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -66,7 +69,7 @@ record MovePermissions(
         return new MovePermissions(
                 true,
                 List.copyOf(replies.keySet()),
-                removed,
+                unsupported,
                 isAllowed(save),
                 isAllowed(announce) && isAllowed(listen),
                 isAllowed(unblock));

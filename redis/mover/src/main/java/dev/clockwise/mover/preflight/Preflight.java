@@ -49,7 +49,7 @@ public record Preflight(
     /** The number of keys that a node receives, and their approximate memory usage. */
     public record Gain(Node node, long keys, long bytes) {}
 
-    /** A server listed in one of this many recent versions may have leftovers of a move. */
+    /** Number of recent topology versions whose servers may still have leftover keys from a move. */
     private static final int RECENT_VERSIONS = 4;
 
     /**
@@ -93,7 +93,7 @@ public record Preflight(
             UnaryOperator<NodeOptions> options) {
         MovingKeys moving =
                 MovingKeys.of(current.topology(), after).withCopies(current.storedReplicas(), after.replicas());
-        Participants participants = Participants.of(moving).inSyncUnder(current);
+        Participants participants = Participants.of(moving).excludingOutOfSync(current);
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
         try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
@@ -112,7 +112,7 @@ public record Preflight(
         // With a wrong address, further findings may only be symptoms.
         if (surveys.size() < participants.all().size()
                 || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
-            return new Preflight(0, 0, false, List.of(), List.of(), List.of()).with(findings);
+            return new Preflight(0, 0, false, List.of(), List.of(), List.of()).withFindings(findings);
         }
         Function<Node, ServerSurvey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<ServerSurvey> sources = participants.sources().stream().map(survey).toList();
@@ -125,7 +125,7 @@ public record Preflight(
                         node -> wasInFleet(node, source, current),
                         () -> dataLossRisk(source, current, participants.targets(), options))
                 .run());
-        return estimate(sources, participants.targets(), moving).with(findings);
+        return estimate(sources, participants.targets(), moving).withFindings(findings);
     }
 
     private static Preflight estimate(List<ServerSurvey> sources, List<Node> targets, MovingKeys moving) {
@@ -147,14 +147,16 @@ public record Preflight(
                 samples.stream().allMatch(KeySample::isComplete),
                 samples.stream()
                         .filter(sample -> !moving.isReplicated()) // a resync pauses no writes
-                        .flatMap(sample -> sample.big().stream())
+                        .flatMap(sample -> sample.bigKeys().stream())
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
                 gains,
                 List.of());
     }
 
-    /** Classifies a connection failure. A Redis Cluster node already fails when the handshake reads the fence. */
+    /**
+     * Converts a connection failure to a finding. This includes Redis Cluster nodes, which fail during the handshake.
+     */
     private static PreflightFinding unreachableFinding(Node node, String error) {
         if (error.contains("NOPERM")) {
             return new PreflightFinding(
@@ -234,20 +236,26 @@ public record Preflight(
                 .map(loss -> loss + rollback);
     }
 
-    /** Returns whether any target has a move's fence, which a mover raises before it copies keys. */
+    /**
+     * Returns whether a move has set the fence (minimum topology version) of any target, as a mover does before it
+     * copies keys.
+     */
     private static boolean wasCopiedTo(
             List<Node> targets, TopologySource source, Revision current, UnaryOperator<NodeOptions> options) {
         try (NodeClientFactory nodes = NodeClientFactory.open(targets, current.version(), options)) {
             return targets.stream()
                     .map(node -> nodes.newClient(node)
-                            .fence()
+                            .readFence()
                             .exceptionally(unreachable -> -1L)
                             .join())
                     .anyMatch(fence -> NodeClientFactory.wasFencedByMove(source, fence));
         }
     }
 
-    /** Returns the hold revision of the last completed move, ignoring later canceled moves. */
+    /**
+     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves are
+     * ignored.
+     */
     private static Optional<Revision> lastHold(TopologySource source) {
         List<Revision> all =
                 source.history().stream().map(HistoryEntry::revision).toList();
@@ -263,26 +271,26 @@ public record Preflight(
      */
     private static Optional<String> lossSince(
             Revision last, Revision current, Set<String> targetServers, UnaryOperator<NodeOptions> options) {
-        long hold = last.version();
+        long holdVersion = last.version();
         Participants participants = Participants.of(
                         MovingKeys.of(last.topology(), last.next().orElseThrow())
                                 .withCopies(last.storedReplicas(), 1))
-                .inSyncUnder(last);
+                .excludingOutOfSync(last);
         try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
-            boolean originalsLeft = current.version() == hold + 1
+            boolean originalsLeft = current.version() == holdVersion + 1
                     || participants.sources().stream()
                             .filter(node -> targetServers.contains(MovingKeys.server(node)))
                             .anyMatch(node -> nodes.newClient(node)
-                                            .fence()
-                                            .exceptionally(unreachable -> hold)
+                                            .readFence()
+                                            .exceptionally(unreachable -> holdVersion)
                                             .join()
-                                    <= hold);
+                                    <= holdVersion);
             if (!originalsLeft) {
                 return Optional.empty();
             }
             return participants.targets().stream()
                     .filter(node -> !nodes.newClient(node)
-                            .hasFenceSinceRestart(hold)
+                            .hasFenceSinceRestart(holdVersion)
                             .exceptionally(unreachable -> false)
                             .join())
                     .findFirst()
@@ -302,7 +310,7 @@ public record Preflight(
     }
 
     /** Returns a copy with additional findings. */
-    public Preflight with(List<PreflightFinding> more) {
+    public Preflight withFindings(List<PreflightFinding> more) {
         return new Preflight(
                 keys,
                 bytes,
@@ -331,7 +339,7 @@ public record Preflight(
     }
 
     /** Returns whether any finding has this level. */
-    public boolean has(PreflightFinding.Level level) {
+    public boolean hasFinding(PreflightFinding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);
     }
 

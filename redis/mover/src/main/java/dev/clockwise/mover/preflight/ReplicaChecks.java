@@ -41,8 +41,8 @@ final class ReplicaChecks {
         checks.checkAddresses(current.topology().nodes());
         checks.checkAddresses(active);
         current.replication()
-                .ifPresent(
-                        section -> checks.findings.addAll(SyncStateChecks.check(current.topology(), section, after)));
+                .ifPresent(replicationState ->
+                        checks.findings.addAll(SyncStateChecks.check(current.topology(), replicationState, after)));
         return checks.findings.stream().distinct().toList();
     }
 
@@ -102,7 +102,8 @@ final class ReplicaChecks {
                         REFUSED,
                         "same-server",
                         "node " + duplicate.quotedId() + " and " + ServerSurvey.name(node)
-                                + " have one address, and replicas need distinct servers: give each node its own");
+                                + " have the same address, and replicas need distinct servers: use a separate"
+                                + " server for each node");
             }
         }
     }
@@ -135,7 +136,7 @@ final class ReplicaChecks {
 
     private void checkLargeKeys(List<ServerSurvey> all) {
         List<String> large = all.stream()
-                .flatMap(server -> server.keys().big().stream())
+                .flatMap(server -> server.keys().bigKeys().stream())
                 .filter(big -> big.bytes() > MAX_KEY_BYTES)
                 .sorted(Comparator.comparing(BigKey::bytes).reversed())
                 .map(big -> big.name() + " (" + big.type() + ", " + Formatting.bytes(big.bytes()) + ")")

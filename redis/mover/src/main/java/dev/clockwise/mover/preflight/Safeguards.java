@@ -34,7 +34,7 @@ final class Safeguards {
         if (replicated) { // a replicated move skips persistence, and ReplicaChecks checks the routers
             return checks.findings;
         }
-        if (sources.stream().anyMatch(ServerSurvey::maySave)) {
+        if (sources.stream().anyMatch(ServerSurvey::mayUsePersistence)) {
             targets.forEach(checks::checkSnapshot);
         }
         checks.checkStoreAccess(
@@ -83,7 +83,7 @@ final class Safeguards {
     }
 
     private void checkSnapshot(ServerSurvey target) {
-        if (target.number("aof_enabled") == 1 || !target.maySave()) {
+        if (target.number("aof_enabled") == 1 || !target.mayUsePersistence()) {
             return;
         }
         String loss = ", so a crash after the move may lose the keys: ";
@@ -101,8 +101,8 @@ final class Safeguards {
     }
 
     /**
-     * Checks that at least one router can write to the store, so that it can abort the move if the mover dies during
-     * the hold.
+     * Checks that at least one router can write to the topology store, so that it can abort the move if the mover dies
+     * while commands are paused.
      */
     private void checkStoreAccess(List<ConnectedRouters.RouterEntry> routers) {
         if (routers.isEmpty() || routers.stream().anyMatch(router -> Objects.equals(router.canPublish(), true))) {
@@ -114,15 +114,15 @@ final class Safeguards {
                         .distinct()
                         .toList(),
                 MAX_LISTED);
-        String outage = "if the mover dies in the hold, the moving keys are blocked until you run move --cancel";
+        String consequence = "if the mover dies in the hold, the moving keys are blocked until you run move --cancel";
         if (routers.stream().anyMatch(router -> router.canPublish() == null)) {
             addUnchecked("it is unknown whether a router may write the topology (" + names + "): if none may, and "
-                    + outage);
+                    + consequence);
         } else {
             findings.add(new PreflightFinding(
                     WARNING,
                     "store",
-                    "no router may write the topology (" + names + "), so " + outage
+                    "no router may write the topology (" + names + "), so " + consequence
                             + ": give them write access, as docs/reference/topology-stores.md shows"));
         }
     }

@@ -22,7 +22,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Derives preflight findings from the {@link ServerSurvey} of each server, without contacting any. Single-use. */
+/**
+ * Derives preflight findings from the {@link ServerSurvey} of each server, without contacting the servers. Single-use.
+ */
 final class ServerChecks {
 
     private static final int MAX_LISTED = 3;
@@ -61,7 +63,7 @@ final class ServerChecks {
             all.forEach(this::checkDirectClients);
             findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(checkWholeKeys(sources.stream()
-                    .flatMap(source -> source.keys().bigToCopy().stream())
+                    .flatMap(source -> source.keys().bigKeysToCopy().stream())
                     .map(big -> moving.isReplicated() ? ReplicaChecks.asCopied(big) : big)
                     .toList()));
             if (moving.isReplicated()) {
@@ -87,7 +89,7 @@ final class ServerChecks {
             findings.add(clusterNodeFinding(server.node()));
         }
         if (!server.text("role").equals("master")) {
-            add(REFUSED, "replica", server + " is a replica: give it the address of a primary");
+            add(REFUSED, "replica", server + " is a replica: set its address to a primary");
         }
         List<String> databases = server.info().fields().keySet().stream()
                 .filter(field -> field.matches("db[1-9][0-9]*"))
@@ -101,21 +103,21 @@ final class ServerChecks {
                     server + " uses " + Formatting.list(databases, 16)
                             + ", and only db0 can move: bring those keys to another server first");
         }
-        if (!server.permissions().removed().isEmpty()) {
+        if (!server.permissions().unsupported().isEmpty()) {
             add(
                     REFUSED,
                     "rights",
                     server + " does not support "
-                            + String.join(", ", server.permissions().removed())
+                            + String.join(", ", server.permissions().unsupported())
                             + ": the provider or rename-command has disabled it, and no ACL can enable it; see"
                             + " \"Managed services\" in docs/reference/router.md");
         }
-        if (!server.permissions().missing().isEmpty()) {
+        if (!server.permissions().forbidden().isEmpty()) {
             add(
                     REFUSED,
                     "rights",
                     server + " forbids "
-                            + String.join(", ", server.permissions().missing())
+                            + String.join(", ", server.permissions().forbidden())
                             + ": allow that for the user in its address");
         }
     }
@@ -197,7 +199,8 @@ final class ServerChecks {
                         .orElseGet(() -> new PreflightFinding(
                                 WARNING,
                                 "whole-keys",
-                                "some big keys can only be copied whole, and all clients of both servers wait for that: about "
+                                "some big keys can only be copied whole, which blocks all clients of"
+                                        + " both servers: about "
                                         + Formatting.count(largest.copyTime().toMillis()) + " ms for "
                                         + largest.name())))
                 .stream()
@@ -259,7 +262,7 @@ final class ServerChecks {
                                 + " does: set appendonly or save, or a restart loses the keys"));
         anySource(source -> source.number("connected_slaves") > 0 && target.number("connected_slaves") == 0)
                 .ifPresent(source ->
-                        add(WARNING, "replica", target + " has no replica, but " + source + " has: give it one"));
+                        add(WARNING, "replica", target + " has no replica, but " + source + " does: add a replica"));
         anySource(source -> source.number("number_of_libraries") > target.number("number_of_libraries"))
                 .ifPresent(source -> add(
                         WARNING,
@@ -277,7 +280,10 @@ final class ServerChecks {
         String deletes = "the move deletes " + (target.keys().isComplete() ? "" : "about ")
                 + Formatting.plural(conflicting, "key") + " at " + target;
         if ((conflicting > 0 || !target.keys().isComplete()) && !wasInFleet.test(target.node())) {
-            add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
+            add(
+                    RISK,
+                    "not-empty",
+                    deletes + ", which is new to this fleet and not empty: check its address, or empty it");
         } else if (conflicting > 0) {
             Optional<String> reason = dataLossRisk.get();
             if (reason.isPresent()) {

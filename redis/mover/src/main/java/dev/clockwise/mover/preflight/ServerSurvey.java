@@ -55,7 +55,7 @@ record ServerSurvey(
         MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated());
         KeySample keys = new KeySample(connection, moving, participants, info.number("db0"));
         List<ClientEntry> clients = List.of();
-        if (permissions.missing().isEmpty() && info.number("cluster_enabled") == 0) {
+        if (permissions.forbidden().isEmpty() && info.number("cluster_enabled") == 0) {
             clients = connection.clients();
             keys.scan(info.number("used_memory_dataset"), allKeys);
         }
@@ -100,7 +100,7 @@ record ServerSurvey(
                 .filter(client -> !client.command().isEmpty())
                 .filter(client ->
                         !CLOCKWISE_CLIENT_NAME.matcher(client.name().toString()).matches())
-                .filter(client -> !client.hasFlag('S') && !client.hasFlag('M')) // replication
+                .filter(client -> !client.hasFlag('S') && !client.hasFlag('M')) // excludes replication links
                 .filter(client -> !KEYLESS_COMMANDS.matcher(client.command()).matches())
                 .map(client -> client.address() + " (" + client.command() + ")")
                 .toList();
@@ -116,7 +116,7 @@ record ServerSurvey(
     }
 
     /** Returns whether persistence is enabled or unknown. */
-    boolean maySave() {
+    boolean mayUsePersistence() {
         return saves == null || saves;
     }
 

@@ -20,18 +20,18 @@ public final class SyncStateChecks {
 
     private SyncStateChecks() {}
 
-    /** Returns the findings for a move from a topology with this replication section to another topology. */
-    public static List<PreflightFinding> check(Topology before, Replication section, Topology after) {
+    /** Returns the findings for a move from {@code before}, which has the given replication state, to {@code after}. */
+    public static List<PreflightFinding> check(Topology before, Replication replicationState, Topology after) {
         List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
-        Set<String> absentServers = servers(before, section.notInSync().stream());
+        Set<String> absentServers = servers(before, replicationState.notInSync().stream());
         List<Member> all =
                 active.stream().map(node -> Member.inSync(node.id(), "any", 0)).toList();
         List<Member> staying = all.stream()
                 .filter(member -> absentServers.containsAll(servers(after, Stream.of(member))))
                 .toList();
         List<PreflightFinding> findings = new ArrayList<>();
-        if (section.mayLackCopies(before)) {
-            findings.add(unavailableKeys(before, section, servers(after, all.stream())));
+        if (replicationState.mayLackCopies(before)) {
+            findings.add(unavailableKeys(before, replicationState, servers(after, all.stream())));
         }
         String subject = "node " + names(staying.stream()) + " is not in sync";
         if (!staying.isEmpty() && Replication.of(after, after.replicas(), all).mayHoldAllCopies(after, staying)) {
@@ -53,8 +53,9 @@ public final class SyncStateChecks {
      * Reports keys without an in-sync copy. A move may abandon them only if it also removes every server that had their
      * last copy.
      */
-    private static PreflightFinding unavailableKeys(Topology before, Replication section, Set<String> serversAfter) {
-        List<Member> lastHolders = section.outages().stream()
+    private static PreflightFinding unavailableKeys(
+            Topology before, Replication replicationState, Set<String> serversAfter) {
+        List<Member> lastHolders = replicationState.outages().stream()
                 .flatMap(outage -> outage.members().stream().filter(outage::isLastHolder))
                 .toList();
         if (lastHolders.isEmpty()) {
@@ -65,8 +66,8 @@ public final class SyncStateChecks {
         }
         double share = KeyShares.count(
                 Placement.of(before),
-                section.replicas(),
-                ids -> section.outageOf(ids).isPresent());
+                replicationState.replicas(),
+                ids -> replicationState.outageOf(ids).isPresent());
         String error = "about " + Formatting.percent(share) + " of the keys have no in-sync copy, because node "
                 + names(lastHolders.stream()) + " had the last one";
         return servers(before, lastHolders.stream()).stream().anyMatch(serversAfter::contains)

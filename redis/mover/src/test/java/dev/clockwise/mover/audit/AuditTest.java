@@ -59,7 +59,7 @@ class AuditTest {
     void twoNodesAtDifferentAddressesCanBeOneServer() throws IOException {
         try (FaultProxy alias = FaultProxy.start(first.port());
                 Audit audit = walk(topology.with(b.withAddress("127.0.0.1:" + alias.port())))) {
-            assertThat(audit.counts())
+            assertThat(audit.serverResults())
                     .containsExactly(new Audit.ServerResult(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
         }
     }
@@ -78,7 +78,9 @@ class AuditTest {
     @Test
     void removalStopsIfAFenceRisesDuringConfirmation() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> true, true).run(() -> fence(2)).stopReason())
+            assertThat(audit.prepareRemoval(() -> true, true)
+                            .run(() -> fence(2))
+                            .stopReason())
                     .contains("fenced at version 2");
         }
         assertThat(ask("GET " + stray)).contains("old");
@@ -94,7 +96,9 @@ class AuditTest {
                     Placement.of(topology),
                     1000,
                     options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
-                assertThat(audit.removal(() -> true, true).run(() -> true).removed())
+                assertThat(audit.prepareRemoval(() -> true, true)
+                                .run(() -> true)
+                                .removed())
                         .isEqualTo(revision.equals(plain) ? 1 : 0);
             }
         }
@@ -103,7 +107,7 @@ class AuditTest {
     @Test
     void aWriteAfterTheLastCheckIsKept() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> ask("SET " + stray + " new").startsWith("+"), true)
+            assertThat(audit.prepareRemoval(() -> ask("SET " + stray + " new").startsWith("+"), true)
                             .run(() -> true))
                     .isEqualTo(new StrayKeyRemoval.Outcome(0, 0, null));
         }
@@ -114,8 +118,9 @@ class AuditTest {
     void removalStopsIfTheTopologyChangesBetweenBatches() {
         ask("MSET " + String.join(" old ", keysOf(b, 600)) + " old");
         try (Audit audit = walk(topology)) {
-            StrayKeyRemoval.Outcome outcome =
-                    audit.removal(() -> ask("DBSIZE").equals(":601\r\n"), true).run(() -> true);
+            StrayKeyRemoval.Outcome outcome = audit.prepareRemoval(
+                            () -> ask("DBSIZE").equals(":601\r\n"), true)
+                    .run(() -> true);
             assertThat(outcome.removed()).isEqualTo(BlockingNodeClient.BATCH_SIZE);
             assertThat(outcome.stopReason()).contains("has changed");
         }
@@ -189,7 +194,7 @@ class AuditTest {
 
     private static StrayKeyRemoval.Outcome remove(Topology topology) {
         try (Audit audit = walk(topology)) {
-            return audit.removal(() -> true, true).run(() -> true);
+            return audit.prepareRemoval(() -> true, true).run(() -> true);
         }
     }
 

@@ -31,7 +31,7 @@ record ClusterOperator(String name) implements ClusterMover.Listener {
                     .extracting(PreflightFinding::level)
                     .doesNotContain(PreflightFinding.Level.REFUSED, PreflightFinding.Level.RISK);
             ClusterMover mover = ClusterMover.forGoal(goal, cluster, throttle, 0, this);
-            mover.claim(now, false);
+            mover.acquireLock(now, false);
             return mover.run();
         });
         assertThat(result.status()).as("%s", result).isEqualTo(ClusterMover.Status.MOVED);

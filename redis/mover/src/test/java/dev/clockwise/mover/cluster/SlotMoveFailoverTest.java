@@ -96,8 +96,8 @@ class SlotMoveFailoverTest {
             assertThat(view(primaries.get(1)).self().slotCount()).isBetween(5468, 5469);
             ClusterSnapshot after = operator.snapshot();
             assertThat(after.openSlots()).isEmpty();
-            assertThat(after.disagreeing()).isEmpty();
-            assertThat(after.uncovered()).isEmpty();
+            assertThat(after.disagreeingServers()).isEmpty();
+            assertThat(after.uncoveredSlots()).isEmpty();
             assertThat(goal.matches(after)).isTrue();
             operator.move(goal.reversed(after), Throttle.DEFAULT);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("" + KEYS);

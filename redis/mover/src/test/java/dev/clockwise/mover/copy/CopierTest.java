@@ -193,9 +193,9 @@ class CopierTest extends TwoServers {
                 new Throttle(Duration.ofNanos(300_000), 0, 0));
         budget.recordBaseline(5_000_000);
         IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_400_000));
-        assertThat(budget.size()).isEqualTo(150);
+        assertThat(budget.sizeMicros()).isEqualTo(150);
         IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_200_000));
-        assertThat(budget.size()).isEqualTo(900);
+        assertThat(budget.sizeMicros()).isEqualTo(900);
     }
 
     @Test

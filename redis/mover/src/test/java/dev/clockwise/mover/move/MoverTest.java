@@ -153,7 +153,7 @@ class MoverTest {
     @ValueSource(strings = {"zk", "etcd"})
     void nodeJoinsAndLeavesUnderWritesWithARemoteStore(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 1)) {
-            follow(ensemble.name("/site"));
+            follow(ensemble.storeUri("/site"));
             aNodeJoinsAndLeavesUnderWrites();
             source.close();
         }
@@ -382,12 +382,13 @@ class MoverTest {
             return true;
         };
         try (Audit audit = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
-            assertThat(audit.removal(lateCheck, true).run(() -> true).stopReason())
+            assertThat(audit.prepareRemoval(lateCheck, true).run(() -> true).stopReason())
                     .contains("MULTI failed");
         }
         try (Audit late = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
-            assertThat(late.counts().get(0).problem()).contains("fenced");
-            assertThat(late.removal(() -> true, true).run(() -> true).removed()).isZero();
+            assertThat(late.serverResults().get(0).problem()).contains("fenced");
+            assertThat(late.prepareRemoval(() -> true, true).run(() -> true).removed())
+                    .isZero();
         }
         assertServes(two.minus("b"));
     }

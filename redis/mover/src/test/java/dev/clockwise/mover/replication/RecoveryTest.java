@@ -93,7 +93,7 @@ class RecoveryTest {
             assertThat(loss.affected()).isEqualTo(1);
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.assertPlaced(KEYS, "v");
-            assertThat(withMover(fleet, Mover::assessLoss).isNothingToDo()).isTrue();
+            assertThat(withMover(fleet, Mover::assessLoss).isFullyInSync()).isTrue();
         }
     }
 
@@ -135,7 +135,7 @@ class RecoveryTest {
             }
 
             try (Mover mover = Mover.open(withFirstRead(source, outdated), MoveOptions.of("test"))) {
-                assertThat(mover.assessLoss().isNothingToDo()).isTrue();
+                assertThat(mover.assessLoss().isFullyInSync()).isTrue();
             }
         }
     }

@@ -86,7 +86,7 @@ final class Cast {
                 program,
                 router.fleet(),
                 router.fleet().loops().stream()
-                        .map(loop -> router.commands(loop, ClientPolicy.OPEN))
+                        .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
                         .toList());
         routers.add(running);
         program.end.then(() -> routers.remove(running));

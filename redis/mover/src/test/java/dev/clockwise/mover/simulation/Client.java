@@ -48,7 +48,7 @@ final class Client implements ReplySink {
     }
 
     @Override
-    public void reply(ByteBuf reply) {
+    public void writeReply(ByteBuf reply) {
         Value value = ValueParser.parse(reply);
         reply.release();
         world.after(0, () -> hear(value));

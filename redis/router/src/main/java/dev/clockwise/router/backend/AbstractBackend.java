@@ -62,7 +62,7 @@ public abstract class AbstractBackend implements Backend {
     }
 
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode treatment) {
+    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
         return false;
     }
 
@@ -76,7 +76,7 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean tryExecute(Command command) {
-        if (command.treatment() != RoutingMode.KEYED || !command.failedNode().isNone()) {
+        if (command.routingMode() != RoutingMode.KEYED || !command.failedNode().isNone()) {
             return false;
         }
         Node owner = planner.singleKeyOwner(command.spec(), command.request());
@@ -97,7 +97,7 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public final void send(Command command, ReplyJoiner joiner) {
-        switch (command.treatment()) {
+        switch (command.routingMode()) {
             case KEYED, SPLIT -> sendKeyed(command, joiner);
             case EVERY -> {
                 scripts.record(command.spec(), command.request());
@@ -147,7 +147,7 @@ public abstract class AbstractBackend implements Backend {
 
     /** Returns the call for one part of a joined reply. */
     protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
-        return joined.call(index, part.frame(), isRead(command.spec()));
+        return joined.newPartCall(index, part.frame(), isRead(command.spec()));
     }
 
     private static JoinedReply joinedReply(Command command, RoutePlan plan, ReplyJoiner joiner) {
@@ -167,16 +167,19 @@ public abstract class AbstractBackend implements Backend {
                 : spec.kind() == CommandKind.READ;
     }
 
-    /** Stops a script. That needs new connections, because the script may block a shared one. */
+    /**
+     * Sends SCRIPT KILL or FUNCTION KILL on new connections, because the running script may be blocking a shared
+     * connection.
+     */
     private void killScript(Command command, RoutePlan plan, ReplyJoiner joiner) {
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
         JoinedReply joined = joinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);
             NodeConnection connection =
                     loop.openExclusive(part.node(), RedisProtocol.CONTROL).forClient();
-            connection.send(
-                    joined.call(i, part.frame(), false).countedAs(command.spec().kind()));
+            connection.send(joined.newPartCall(i, part.frame(), false)
+                    .countedAs(command.spec().kind()));
             connection.close();
         }
     }
@@ -205,7 +208,10 @@ public abstract class AbstractBackend implements Backend {
         session.send(session.connection(node), call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
     }
 
-    /** Retries a command that was not sent, if its route may have changed. Returns false if the client must get the failure. */
+    /**
+     * Retries a command that was not sent, if its route may have changed. Returns false if the failure must be reported
+     * to the client.
+     */
     protected boolean tryRetry(Command command, Node node, Failure failure) {
         return failure.kind() == Failure.Kind.DOWN && loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
     }

@@ -33,7 +33,7 @@ public interface Backend {
     boolean supports(CommandSpec spec);
 
     /** Returns whether a command must wait until all earlier commands of its client have their replies. */
-    boolean requiresEmptyPipeline(RoutingMode treatment);
+    boolean requiresEmptyPipeline(RoutingMode routingMode);
 
     /** Returns whether a failed read may be retried after later reads of the same client have run. */
     boolean mayReorderReads();
@@ -52,7 +52,7 @@ public interface Backend {
     /** Sends a read on behalf of a command to one node. The call must not write, because it is not replicated. */
     void sendRead(Command command, Node node, Call call);
 
-    /** Returns a function that reads the next page of a cursor at one node. */
+    /** Returns a function that fetches the next page of a scan from one node. */
     Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node);
 
     /** Rejects a blocking or queued command that exceeds a limit of this backend, before it occupies a connection. */

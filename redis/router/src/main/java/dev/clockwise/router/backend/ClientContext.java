@@ -27,8 +27,8 @@ public abstract class ClientContext {
 
     private final ClientSession session;
     private Attachment[] attachments = {};
-    private long lastCommand;
-    private long lastWrite;
+    private long lastCommandSequence;
+    private long lastWriteSequence;
 
     protected ClientContext(ClientSession session) {
         this.session = session;
@@ -39,7 +39,10 @@ public abstract class ClientContext {
      */
     public abstract void retry(Command command);
 
-    /** Executes the client's held commands, unless they could overtake commands in flight. */
+    /**
+     * Executes the client's commands that were paused or are waiting for a retry, unless they could overtake commands
+     * in flight.
+     */
     public abstract void resume();
 
     /** Returns whether the client has watched keys. */
@@ -49,7 +52,7 @@ public abstract class ClientContext {
         return session;
     }
 
-    /** Returns the attachment of a type, which is created on first use. */
+    /** Returns the attachment of the given type, creating it on first use. */
     public final <T extends Attachment> T attachment(Class<T> type, Function<ClientContext, T> factory) {
         for (Attachment attachment : attachments) {
             if (type.isInstance(attachment)) {
@@ -71,7 +74,7 @@ public abstract class ClientContext {
         return bytes;
     }
 
-    /** Notifies the attachments that fewer commands are unanswered. */
+    /** Notifies the attachments that the number of unanswered commands has decreased. */
     public final void onProgress() {
         for (Attachment attachment : attachments) {
             attachment.onProgress();
@@ -79,26 +82,26 @@ public abstract class ClientContext {
     }
 
     final long nextSequence(CommandKind kind) {
-        lastCommand++;
+        lastCommandSequence++;
         if (kind != CommandKind.READ) {
-            lastWrite = lastCommand;
+            lastWriteSequence = lastCommandSequence;
         }
-        return lastCommand;
+        return lastCommandSequence;
     }
 
     /** Returns the sequence number of the last command. */
-    public final long lastCommand() {
-        return lastCommand;
+    public final long lastCommandSequence() {
+        return lastCommandSequence;
     }
 
     /** Returns the sequence number of the last command that was not a read. */
-    public final long lastWrite() {
-        return lastWrite;
+    public final long lastWriteSequence() {
+        return lastWriteSequence;
     }
 
     /** Encodes values in the client's protocol. */
     public final ByteBuf encode(Consumer<RespWriter> values) {
-        return session.protocol().write(values);
+        return session.protocol().encode(values);
     }
 
     /** Returns the client's RESP version. */

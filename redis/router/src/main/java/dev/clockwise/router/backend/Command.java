@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Command {
     private final ClientContext client;
     private final CommandSpec spec;
-    private final RoutingMode treatment;
+    private final RoutingMode routingMode;
     private final PendingReply pending;
     private final long sequence;
     private Request request;
@@ -33,10 +33,10 @@ public final class Command {
     private boolean failedOver;
 
     public Command(
-            ClientContext client, CommandSpec spec, RoutingMode treatment, Request request, PendingReply pending) {
+            ClientContext client, CommandSpec spec, RoutingMode routingMode, Request request, PendingReply pending) {
         this.client = client;
         this.spec = spec;
-        this.treatment = treatment;
+        this.routingMode = routingMode;
         this.request = request;
         this.pending = pending;
         this.sequence = client.nextSequence(spec.kind());
@@ -54,8 +54,8 @@ public final class Command {
         return spec;
     }
 
-    public RoutingMode treatment() {
-        return treatment;
+    public RoutingMode routingMode() {
+        return routingMode;
     }
 
     public PendingReply pending() {
@@ -67,7 +67,10 @@ public final class Command {
         return sequence;
     }
 
-    /** Returns the request. Its frame is valid while the command is dispatched, relayed or held. */
+    /**
+     * Returns the request. Its frame is valid while the command is being dispatched or relayed, or is queued for
+     * another attempt.
+     */
     public Request request() {
         return request;
     }
@@ -79,12 +82,12 @@ public final class Command {
 
     /** Replies locally with a simple string. */
     public void reply(String text) {
-        reply(out -> out.simple(text));
+        reply(out -> out.simpleString(text));
     }
 
     /** Queues another attempt with these arguments, after the original request was released. */
     public void retryWith(byte[]... arguments) {
-        request = RequestReader.request(ByteBufAllocator.DEFAULT, arguments);
+        request = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments);
         client.retry(this);
         request.release();
     }
@@ -92,20 +95,23 @@ public final class Command {
     /**
      * Queues a retry after a failure, unless the command has already been retried.
      *
-     * @param avoid the node that the retry should not use, or {@link Node#NONE}
+     * @param nodeToAvoid the node that the retry should not use, or {@link Node#NONE}
      * @return whether a retry was queued
      */
-    public boolean retryOnce(Failure failure, Node avoid) {
+    public boolean retryOnce(Failure failure, Node nodeToAvoid) {
         if (firstFailure != null || !request.hasArguments() || session().loop().isClosed()) {
             return false;
         }
         firstFailure = failure;
-        failedNode = avoid;
+        failedNode = nodeToAvoid;
         client.retry(this);
         return true;
     }
 
-    /** Returns the failure that caused a retry. It becomes the reply if the retry would violate the client's order. */
+    /**
+     * Returns the failure that caused a retry, or null. The client receives this failure if the retry would execute its
+     * commands out of order.
+     */
     public @Nullable Failure firstFailure() {
         return firstFailure;
     }
@@ -124,7 +130,7 @@ public final class Command {
         blockedAtNanos = OptionalLong.of(nanoTime);
     }
 
-    /** Returns the time at which a move began to hold the command, in nanoseconds. */
+    /** Returns the time at which resharding paused the command, in nanoseconds. */
     public OptionalLong heldAtNanos() {
         return heldAtNanos;
     }

@@ -23,8 +23,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A connection that a transaction, a blocking command or subscribers use exclusively. It may outlive a routing table. Its holder
- * can manage the state of the connection, but can write keys only through a {@link Backend}. Used in one event loop.
+ * A connection that a transaction, a blocking command or subscribers use exclusively. It may outlive a routing table.
+ * Callers can manage the state of the connection, but can write keys only through a {@link Backend}. Confined to one
+ * event loop.
  */
 public final class DedicatedConnection {
     private static final Pattern CONTROL_COMMANDS = Pattern.compile("(?i)[ps]?(un)?subscribe|ping|xrevrange");
@@ -78,11 +79,11 @@ public final class DedicatedConnection {
     }
 
     /**
-     * Updates the connection's client name with the current topology version. The mover waits for this during
-     * resharding.
+     * Reports the current topology version in the connection's client name. During resharding, the mover waits until
+     * all connections report the new version.
      */
-    public void rename() {
-        connection.rename();
+    public void announceVersion() {
+        connection.announceVersion();
     }
 
     /** Sends a subscription command, PING or XREVRANGE. */
@@ -119,7 +120,7 @@ public final class DedicatedConnection {
         watch.session().send(connection, call.countedAs(CommandKind.KEYLESS));
     }
 
-    /** Ends the watch, releases the connection, and then runs an action. */
+    /** Sends UNWATCH, releases the connection, and then runs the callback. */
     public void unwatch(Runnable callback) {
         connection.send(new InternalCall(
                 InternalCall.encode("UNWATCH"),
@@ -131,7 +132,7 @@ public final class DedicatedConnection {
                     abort();
                     callback.run();
                 }));
-        rename();
+        announceVersion();
     }
 
     /** Changes the RESP version. The connection does not return to the pool afterwards. */
@@ -171,7 +172,10 @@ public final class DedicatedConnection {
         }
     }
 
-    /** Returns the connection to the pool as soon as no CLIENT UNBLOCK can reach its next user. */
+    /**
+     * Returns the connection to the pool once any pending CLIENT UNBLOCK has completed, so that it cannot unblock the
+     * next borrower.
+     */
     public CompletableFuture<?> release() {
         return unblocking.whenComplete((done, error) -> loop.pool().release(connection));
     }
@@ -185,7 +189,7 @@ public final class DedicatedConnection {
         }
     }
 
-    /** Closes the connection when its calls have their replies. */
+    /** Closes the connection after all pending replies have arrived. */
     public void close() {
         connection.close();
     }

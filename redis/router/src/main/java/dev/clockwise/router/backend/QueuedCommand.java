@@ -23,10 +23,12 @@ public record QueuedCommand(
     }
 
     /** Parses the command again. The caller owns the result. */
-    public Request request() {
-        List<Value> words = ((Value.Values) ValueParser.parse(Unpooled.wrappedBuffer(frame))).values();
-        return RequestReader.request(
+    public Request parseRequest() {
+        List<Value> arguments = ((Value.Values) ValueParser.parse(Unpooled.wrappedBuffer(frame))).values();
+        return RequestReader.encodeRequest(
                 ByteBufAllocator.DEFAULT,
-                words.stream().map(word -> ((Value.Text) word).bytes()).toArray(byte[][]::new));
+                arguments.stream()
+                        .map(argument -> ((Value.Text) argument).bytes())
+                        .toArray(byte[][]::new));
     }
 }

@@ -20,8 +20,11 @@ public record Redirect(Kind kind, String error) {
             "CLUSTERDOWN (The cluster is down( and only accepts read commands)?|Hash slot not served)"
                     + "|LOADING \\w+ is loading the dataset in memory|MASTERDOWN Link with MASTER is down.*(no'|script)\\.");
 
-    /** A server raises these before a command runs, or at the first write of a script. */
-    private static final Pattern WRITE_REFUSED =
+    /**
+     * Matches the errors of a server that rejects writes. They are raised before a command runs, or at the first write
+     * of a script.
+     */
+    private static final Pattern WRITE_REJECTED =
             Pattern.compile("(READONLY (You can't write against|Can not run script)|NOREPLICAS Not enough good replicas"
                     + "|ERR (Script attempted to|Can not) execute a write command .*cluster is down and readonly).*");
 
@@ -57,7 +60,7 @@ public record Redirect(Kind kind, String error) {
                 || error.startsWith("UNBLOCKED force unblock from blocking operation")) {
             kind = Kind.TRY_AGAIN;
         } else if (UNAVAILABLE.matcher(error).matches()
-                || WRITE_REFUSED.matcher(error).matches()) {
+                || WRITE_REJECTED.matcher(error).matches()) {
             kind = Kind.DOWN;
         } else if (error.startsWith("EXECABORT Transaction discarded because of: ")) {
             return parse(error.substring(error.indexOf(':') + 2));
@@ -77,14 +80,14 @@ public record Redirect(Kind kind, String error) {
         return retryable ? new Redirect(Kind.DOWN, failure.error()) : null;
     }
 
-    /** Returns whether the node has no owner for the slot. A node that has left the cluster replies this way. */
+    /** Returns whether the node reports the slot as unassigned, as a node does after leaving the cluster. */
     public boolean isSlotUnserved() {
         return error.equals("CLUSTERDOWN Hash slot not served");
     }
 
-    /** Returns whether the node refuses only writes. A script may have run up to its first write. */
-    public boolean isWriteRefusal() {
-        return WRITE_REFUSED.matcher(error).matches();
+    /** Returns whether the node rejects only writes. A script may have run up to its first write. */
+    public boolean isWriteRejection() {
+        return WRITE_REJECTED.matcher(error).matches();
     }
 
     /** Returns whether the error specifies the node to retry on. */

@@ -7,13 +7,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles Redis Cluster redirects for blocking commands, transactions and subscriptions. The default methods implement
+ * Handles Redis Cluster redirects for blocking commands, transactions and subscriptions. The default methods suit
  * standalone nodes, which never redirect. An instance is confined to one event loop and survives routing table changes.
  */
 public interface RedirectPolicy {
     RedirectPolicy NONE = new RedirectPolicy() {};
 
-    /** Returns whether a sent transaction must stay in memory for a retry. */
+    /**
+     * Returns whether redirects can cause retries, in which case a transaction must stay in memory after it is sent.
+     */
     default boolean mayRetry() {
         return false;
     }
@@ -23,7 +25,7 @@ public interface RedirectPolicy {
         return null;
     }
 
-    /** Returns the redirect in a reply; null if it has none. */
+    /** Returns the redirect in a reply, or null if the reply is not a redirect. */
     default @Nullable Redirect parse(ByteBuf reply) {
         return null;
     }
@@ -49,9 +51,10 @@ public interface RedirectPolicy {
     }
 
     /**
-     * Schedules a reply that makes the client repeat a watched transaction, which the router cannot repeat.
+     * Schedules a reply that makes the client retry a transaction with WATCH, because the router cannot retry it
+     * safely.
      *
-     * @return false if the client's consecutive attempts have exhausted the wait for a failover
+     * @return false if the client has been retrying for longer than the failover wait
      */
     default boolean scheduleClientRetry(ClientContext client, Redirect redirect, Node from, Runnable reply) {
         return false;

@@ -1,6 +1,6 @@
 /**
- * The boundary between command code and the nodes. {@link dev.clockwise.router.backend.Backend} is the interface, and
- * {@link dev.clockwise.router.backend.AbstractBackend} has what its implementations share.
+ * The boundary between the command handlers and the nodes. {@link dev.clockwise.router.backend.Backend} is the
+ * interface, and {@link dev.clockwise.router.backend.AbstractBackend} is the base class of its implementations.
  */
 @NullMarked
 package dev.clockwise.router.backend;

@@ -40,7 +40,7 @@ public final class CommandDiscovery implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandDiscovery.class);
 
-    /** A typical COMMAND reply is a few hundred kilobytes. */
+    /** Maximum size of a COMMAND reply. A typical reply is a few hundred kilobytes. */
     static final int MAX_REPLY_BYTES = 8 << 20;
 
     private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 64_000);

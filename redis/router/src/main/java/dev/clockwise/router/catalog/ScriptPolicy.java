@@ -7,8 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Backend-specific rules for loading scripts and functions. The default methods implement standalone servers.
- * Thread-safe.
+ * Backend-specific rules for loading scripts and functions. The default methods suit standalone servers. Thread-safe.
  */
 public interface ScriptPolicy {
     ScriptPolicy DEFAULT = new ScriptPolicy() {};

@@ -47,21 +47,21 @@ public final class ScriptRegistry implements TableWatcher {
     private static final int MAX_SCRIPTS = 1000;
     private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_SOURCE_NODES = 3;
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FleetLoop loop;
     private final Function<RoutingTable, ScriptPolicy> policies;
 
     /** Scripts by SHA-1, in eviction order (oldest first). */
-    private final Map<String, Value.Text> loaded = new LinkedHashMap<>();
+    private final Map<String, Value.Text> scriptsBySha = new LinkedHashMap<>();
 
     /** The ids of the nodes that have received all cached scripts. */
-    private final Set<String> upToDate = ConcurrentHashMap.newKeySet();
+    private final Set<String> upToDateNodeIds = ConcurrentHashMap.newKeySet();
 
     /** The last seen {@code run_id} of each server. */
     private final Map<Endpoint, String> runIds = new HashMap<>();
 
-    private long bytes;
+    private long cachedBytes;
     private RoutingTable currentTable;
 
     public ScriptRegistry(FleetLoop loop, RoutingTable currentTable, Function<RoutingTable, ScriptPolicy> policies) {
@@ -72,7 +72,7 @@ public final class ScriptRegistry implements TableWatcher {
 
     /** Starts tracking the nodes, including joining nodes if the router starts during a move. */
     public void start() {
-        currentTable.active().forEach(node -> upToDate.add(node.id()));
+        currentTable.active().forEach(node -> upToDateNodeIds.add(node.id()));
         currentTable.joining().forEach(node -> copyWithRetries(currentTable, node));
         currentTable.activeOrJoining().forEach(this::onConnected);
     }
@@ -100,9 +100,9 @@ public final class ScriptRegistry implements TableWatcher {
         }
     }
 
-    /** Loads all scripts and functions at a node that has missed a change, after a delay. */
+    /** Schedules a reload of all scripts and functions on a node that has missed a change. */
     public void reloadLater(RoutingTable table, Node node) {
-        loop.schedule(RETRY_NANOS, () -> copyWithRetries(table, node));
+        loop.schedule(RETRY_DELAY_NANOS, () -> copyWithRetries(table, node));
     }
 
     private synchronized void add(ByteBuf body) {
@@ -111,24 +111,24 @@ public final class ScriptRegistry implements TableWatcher {
         }
         Value.Text script = new Value.Text(ByteBufUtil.getBytes(body));
         String sha = Sha1.hex(script.bytes());
-        if (loaded.remove(sha) == null) {
-            bytes += script.bytes().length;
+        if (scriptsBySha.remove(sha) == null) {
+            cachedBytes += script.bytes().length;
         }
-        loaded.put(sha, script);
-        for (Iterator<Value.Text> oldest = loaded.values().iterator();
-                bytes > MAX_BYTES || loaded.size() > MAX_SCRIPTS;
+        scriptsBySha.put(sha, script);
+        for (Iterator<Value.Text> oldest = scriptsBySha.values().iterator();
+                cachedBytes > MAX_BYTES || scriptsBySha.size() > MAX_SCRIPTS;
                 oldest.remove()) {
-            bytes -= oldest.next().bytes().length;
+            cachedBytes -= oldest.next().bytes().length;
         }
     }
 
     private synchronized void clear() {
-        loaded.clear();
-        bytes = 0;
+        scriptsBySha.clear();
+        cachedBytes = 0;
     }
 
     private synchronized List<Value.Text> snapshot() {
-        return List.copyOf(loaded.values());
+        return List.copyOf(scriptsBySha.values());
     }
 
     /** Returns the script of an EVAL or EVALSHA, or null if it is unknown. */
@@ -136,7 +136,7 @@ public final class ScriptRegistry implements TableWatcher {
         Value.Text argument =
                 (Value.Text) ValueParser.parse(ValueParser.elements(frame).get(1));
         return spec.name().startsWith("evalsha")
-                ? loaded.get(argument.toString().toLowerCase(Locale.ROOT))
+                ? scriptsBySha.get(argument.toString().toLowerCase(Locale.ROOT))
                 : argument;
     }
 
@@ -146,7 +146,7 @@ public final class ScriptRegistry implements TableWatcher {
     public void preload(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
         if (spec.isScript()
                 && spec.name().startsWith("evalsha")
-                && !upToDate.contains(connection.node().id())) {
+                && !upToDateNodeIds.contains(connection.node().id())) {
             Value.Text script = scriptOf(spec, frame);
             if (script != null) {
                 CompletableFuture<?> unused = NodeClient.over(connection).execute("SCRIPT", "LOAD", script.bytes());
@@ -185,7 +185,7 @@ public final class ScriptRegistry implements TableWatcher {
                 .filter(node -> !isInUse(node) || stale.contains(node))
                 .toList();
         currentTable = newTable;
-        upToDate.removeIf(id -> newTable.topology().node(id).isEmpty());
+        upToDateNodeIds.removeIf(id -> newTable.topology().node(id).isEmpty());
         runIds.keySet()
                 .retainAll(newTable.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
         joined.forEach(this::onConnected);
@@ -201,9 +201,9 @@ public final class ScriptRegistry implements TableWatcher {
             CompletableFuture<?> unused = copyScripts(before, node, policies.apply(currentTable))
                     .whenComplete((done, error) -> {
                         if (error != null) {
-                            loop.schedule(RETRY_NANOS, () -> copyWithRetries(before, node));
+                            loop.schedule(RETRY_DELAY_NANOS, () -> copyWithRetries(before, node));
                         } else if (isInUse(node)) {
-                            upToDate.add(node.id());
+                            upToDateNodeIds.add(node.id());
                         }
                     });
         }
@@ -222,12 +222,12 @@ public final class ScriptRegistry implements TableWatcher {
         if (policy.inheritsFunctions(before, currentTable, target)) {
             return scripts;
         }
-        Map<Node, CompletableFuture<Map<String, Value.Text>>> lists = new LinkedHashMap<>();
-        sourceNodes(before, target).forEach(source -> lists.put(source, fetchLibraries(source)));
+        Map<Node, CompletableFuture<Map<String, Value.Text>>> librariesByNode = new LinkedHashMap<>();
+        sourceNodes(before, target).forEach(source -> librariesByNode.put(source, fetchLibraries(source)));
         return CompletableFuture.allOf(
                 scripts,
-                Futures.allOf(List.copyOf(lists.values()))
-                        .thenCompose(done -> copyFunctions(groupByName(lists), target)));
+                Futures.allOf(List.copyOf(librariesByNode.values()))
+                        .thenCompose(done -> copyFunctions(groupByName(librariesByNode), target)));
     }
 
     /** Returns a few connected nodes to copy functions from, or one disconnected node if none is connected. */
@@ -244,25 +244,26 @@ public final class ScriptRegistry implements TableWatcher {
 
     /** Maps each library name to its distinct source texts, and each text to one node that has it. */
     private static Map<String, Map<Value.Text, Node>> groupByName(
-            Map<Node, CompletableFuture<Map<String, Value.Text>>> lists) {
-        Map<String, Map<Value.Text, Node>> known = new LinkedHashMap<>();
-        lists.forEach((node, list) -> list.join()
-                .forEach((name, code) -> known.computeIfAbsent(name, absent -> new LinkedHashMap<>())
+            Map<Node, CompletableFuture<Map<String, Value.Text>>> librariesByNode) {
+        Map<String, Map<Value.Text, Node>> variantsByName = new LinkedHashMap<>();
+        librariesByNode.forEach((node, list) -> list.join()
+                .forEach((name, code) -> variantsByName
+                        .computeIfAbsent(name, absent -> new LinkedHashMap<>())
                         .putIfAbsent(code, node)));
-        return known;
+        return variantsByName;
     }
 
     /**
      * Copies missing libraries. A library that differs between nodes is only logged, because the newer version cannot
      * be determined.
      */
-    private CompletableFuture<Void> copyFunctions(Map<String, Map<Value.Text, Node>> known, Node target) {
-        if (known.isEmpty()) {
+    private CompletableFuture<Void> copyFunctions(Map<String, Map<Value.Text, Node>> variantsByName, Node target) {
+        if (variantsByName.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return fetchLibraries(target).thenCompose(targetLibraries -> {
             List<Value.Text> missing = new ArrayList<>();
-            known.forEach((name, variants) -> {
+            variantsByName.forEach((name, variants) -> {
                 Value.Text targetCode = targetLibraries.get(name);
                 if (targetCode != null) {
                     variants.putIfAbsent(targetCode, target);

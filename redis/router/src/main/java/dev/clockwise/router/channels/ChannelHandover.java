@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Preserves message order while a Pub/Sub channel moves to another node. A message from the new node is held until the
- * old node answers a PING, because everything published there earlier arrives before the PONG. Confined to one event
+ * old node answers a PING, because all earlier messages from the old node arrive before its PONG. Confined to one event
  * loop.
  */
 final class ChannelHandover {
@@ -43,7 +43,7 @@ final class ChannelHandover {
         String channel = message.channel(bytes);
         SubscriberConnection oldConnection =
                 hub.findConnection(RoutePlanner.ownerOf(previousTable, channel.getBytes(StandardCharsets.ISO_8859_1)));
-        if (oldConnection == from || Notifications.isChannel(channel)) {
+        if (oldConnection == from || Notifications.isKeyspaceChannel(channel)) {
             return false;
         }
         if (heldBytes > MAX_HELD_BYTES) {

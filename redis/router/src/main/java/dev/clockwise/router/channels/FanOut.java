@@ -25,7 +25,7 @@ final class FanOut {
     private long heldBytes;
 
     FanOut(FleetLoop loop) {
-        this.account = loop.memory().open(loop.eventLoop(), this::closeSlowest);
+        this.account = loop.memory().openAccount(loop.eventLoop(), this::closeSlowest);
     }
 
     /**

@@ -26,9 +26,9 @@ final class NotificationFilter {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationFilter.class);
 
     private static final int MAX_WAITING_BYTES = 1 << 20;
-    private static final long NONE = -1;
+    private static final long NO_VERSION = -1;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent")
     private record DeferredNotification(byte[] key, PushMessage message, ByteBuf bytes) {}
 
     private final SubscriptionHub hub;
@@ -42,10 +42,11 @@ final class NotificationFilter {
     private RoutingTable table;
 
     /** The topology version in the last cutover announcement, until a newer table arrives. */
-    private long announcedVersion = NONE;
+    private long announcedVersion = NO_VERSION;
 
     /**
-     * The topology version if this filter was created during a hold, in which case it may have missed the announcement.
+     * The topology version if this filter was created during a hold (the pause of requests at cutover), and so may have
+     * missed the announcement; otherwise {@link #NO_VERSION}.
      */
     private final long initialHoldVersion;
 
@@ -56,7 +57,7 @@ final class NotificationFilter {
         this.connection = connection;
         this.node = node;
         this.table = table;
-        this.initialHoldVersion = table.isSwitching() ? table.version() : NONE;
+        this.initialHoldVersion = table.isSwitching() ? table.version() : NO_VERSION;
     }
 
     /**
@@ -70,7 +71,7 @@ final class NotificationFilter {
         String channel = message.channel(bytes);
         if (channel.equals(Notifications.CUTOVER_CHANNEL)) {
             String version = new String(message.payload(bytes), StandardCharsets.ISO_8859_1);
-            onAnnouncement(version.matches("[0-9]{1,19}") ? Long.parseUnsignedLong(version) : NONE);
+            onAnnouncement(version.matches("[0-9]{1,19}") ? Long.parseUnsignedLong(version) : NO_VERSION);
             return true;
         }
         byte[] key = Notifications.keyOf(channel, () -> message.payload(bytes));
@@ -94,7 +95,7 @@ final class NotificationFilter {
 
     private void onNotification(byte[] key, PushMessage message, ByteBuf bytes) {
         RoutingTable current = loop.table();
-        if (announcedVersion != NONE && table.moves(key)) {
+        if (announcedVersion != NO_VERSION && table.moves(key)) {
             enqueue(new DeferredNotification(key, message, bytes.copy()));
         } else if (table.version() != initialHoldVersion || !table.moves(key)) {
             deliverIfOwned(key, message, bytes, current);
@@ -123,10 +124,10 @@ final class NotificationFilter {
     }
 
     void onTableChanged(RoutingTable current) {
-        if (announcedVersion != NONE) {
+        if (announcedVersion != NO_VERSION) {
             table = current;
             if (current.version() > announcedVersion || !current.isMoving()) {
-                announcedVersion = NONE;
+                announcedVersion = NO_VERSION;
                 deliverWaiting();
             }
         } else if (table.isMoving() && !table.topology().equals(current.topology())) {

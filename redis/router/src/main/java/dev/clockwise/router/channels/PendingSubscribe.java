@@ -33,7 +33,7 @@ final class PendingSubscribe {
     /** Subscribes on the nodes to any topic that the hub is not subscribed to yet. */
     void start(SubscriptionHub hub, RoutingTable table, Topic.Kind kind, List<String> names) {
         for (String name : names) {
-            Topic topic = hub.topic(kind, name);
+            Topic topic = hub.getOrCreateTopic(kind, name);
             topics.add(topic);
             if (retained.add(topic)) {
                 topic.addPending(this);
@@ -54,11 +54,11 @@ final class PendingSubscribe {
         finished = true;
         if (!subscriptions.isClosed()) {
 
-            pending.complete(subscriptions.protocol().write(out -> {
+            pending.complete(subscriptions.protocol().encode(out -> {
                 for (Topic topic : topics) {
                     subscriptions.add(topic);
                     subscriptions.writeConfirmation(
-                            out, topic.kind(), topic.kind().subscribe(), topic.name());
+                            out, topic.kind(), topic.kind().subscribeCommand(), topic.name());
                 }
             }));
         }
@@ -75,7 +75,7 @@ final class PendingSubscribe {
         }
         finished = true;
         retained.forEach(topic -> topic.removePending(this));
-        pending.error(error);
+        pending.completeWithError(error);
         if (nodeLost && !subscriptions.isClosed()) {
             subscriptions.disconnect();
         }

@@ -20,7 +20,7 @@ record PushMessage(String type, String name) {
      * Parses the first two elements of a frame, or returns null if it is not a Pub/Sub push message. The payload is not
      * read.
      */
-    static @Nullable PushMessage of(ByteBuf frame) {
+    static @Nullable PushMessage parse(ByteBuf frame) {
         int start = frame.readerIndex();
         if (frame.getByte(start) != '>') {
             return null;
@@ -41,15 +41,15 @@ record PushMessage(String type, String name) {
 
     /** Returns the channel that the message was published to. In a {@code pmessage}, this is the third element. */
     String channel(ByteBuf frame) {
-        return type.equals("pmessage") ? new String(value(frame, 2), StandardCharsets.ISO_8859_1) : name;
+        return type.equals("pmessage") ? new String(element(frame, 2), StandardCharsets.ISO_8859_1) : name;
     }
 
     byte[] payload(ByteBuf frame) {
-        return value(frame, type.equals("pmessage") ? 3 : 2);
+        return element(frame, type.equals("pmessage") ? 3 : 2);
     }
 
     /** Returns the element at a zero-based index. All elements must be bulk strings. */
-    private static byte[] value(ByteBuf frame, int index) {
+    private static byte[] element(ByteBuf frame, int index) {
         int offset = lineEnd(frame, frame.readerIndex()) + 2;
         for (int i = 0; i < index; i++) {
             offset = lineEnd(frame, offset) + bulkLength(frame, offset) + 4;
@@ -96,7 +96,7 @@ record PushMessage(String type, String name) {
     /** Returns whether the dropped message may belong to a topic, judging by its first bytes. */
     boolean matchesDropped(Topic topic) {
         String[] lines = name.split("\r\n", 5);
-        return lines[2].equals(topic.kind().message())
+        return lines[2].equals(topic.kind().messageType())
                 && lines[3].equals("$" + topic.name().length())
                 && (lines[4].startsWith(topic.name()) || topic.name().startsWith(lines[4]));
     }

@@ -37,7 +37,7 @@ final class SubscriberConnection implements PushListener {
     /** The number of unanswered SUNSUBSCRIBE commands per shard channel. */
     private final Map<String, Integer> pendingUnsubscribes = new HashMap<>();
 
-    /** Null until a topic can carry keyspace notifications. */
+    /** Filters keyspace notifications. Null until this connection subscribes to a topic that can carry them. */
     private @Nullable NotificationFilter notifications;
 
     private boolean closed;
@@ -59,7 +59,7 @@ final class SubscriberConnection implements PushListener {
             // If the node rejects this, the filter works without cutover announcements.
             CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.CUTOVER_CHANNEL);
         }
-        return send(topic.kind().subscribe(), topic).whenComplete((reply, error) -> {
+        return send(topic.kind().subscribeCommand(), topic).whenComplete((reply, error) -> {
             if (error == null) {
                 topic.onConfirmed(subscription);
             } else {
@@ -83,7 +83,7 @@ final class SubscriberConnection implements PushListener {
         topics.remove(topic);
         if (topic.kind() == Topic.Kind.SHARD) {
             pendingUnsubscribes.merge(topic.name(), 1, Integer::sum);
-            return send(topic.kind().unsubscribe(), topic)
+            return send(topic.kind().unsubscribeCommand(), topic)
                     .whenComplete((reply, error) -> pendingUnsubscribes.computeIfPresent(
                             topic.name(), (name, count) -> count == 1 ? null : count - 1));
         }
@@ -91,7 +91,7 @@ final class SubscriberConnection implements PushListener {
                         && topic.name().equals(Notifications.CUTOVER_CHANNEL)
                         && topic.kind() == Topic.Kind.CHANNEL
                 ? ping()
-                : send(topic.kind().unsubscribe(), topic);
+                : send(topic.kind().unsubscribeCommand(), topic);
     }
 
     /** Removes a topic without sending a command. */
@@ -105,7 +105,7 @@ final class SubscriberConnection implements PushListener {
 
     @Override
     public boolean onPush(ByteBuf bytes) {
-        PushMessage message = PushMessage.of(bytes);
+        PushMessage message = PushMessage.parse(bytes);
         if (message != null
                 && message.type().equals("sunsubscribe")
                 && !pendingUnsubscribes.containsKey(message.name())) {
@@ -138,7 +138,7 @@ final class SubscriberConnection implements PushListener {
     private void onServerUnsubscribe(String channel) {
         for (Topic topic : List.copyOf(topics)) {
             if (topic.kind() == Topic.Kind.SHARD && topic.name().equals(channel)) {
-                if (hub.failoverRetries() > 0) {
+                if (hub.maxFailoverRetries() > 0) {
                     topic.resubscribe(this);
                 } else {
                     topics.remove(topic);

@@ -39,8 +39,8 @@ public final class SubscriptionHub implements TableWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHub.class);
 
     /**
-     * How long a channel stays subscribed on its previous owner. Routers that see the topology change later still
-     * publish there.
+     * Grace period before a channel is unsubscribed on its previous owner. Routers that have not seen the topology
+     * change yet still publish to that node.
      */
     private static final long UNSUBSCRIBE_DELAY_SECONDS = 10;
 
@@ -52,8 +52,8 @@ public final class SubscriptionHub implements TableWatcher {
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
 
     /**
-     * Keyed by server address rather than node id, because two connections to one server would deliver each message
-     * twice.
+     * The connections, keyed by server address rather than node id, because two connections to one server would deliver
+     * each message twice.
      */
     private final Map<String, SubscriberConnection> connections = new HashMap<>();
 
@@ -103,7 +103,7 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     /** Returns the topic with this name, creating it if necessary. */
-    Topic topic(Topic.Kind kind, String name) {
+    Topic getOrCreateTopic(Topic.Kind kind, String name) {
         if (parent != null && parent.children.add(this)) {
             catchUp(parent);
         }
@@ -148,7 +148,7 @@ public final class SubscriptionHub implements TableWatcher {
         }
         List<SubscriberConnection> ownerConnections = connectionsFor(table, topic);
         if (ownerConnections.isEmpty()) {
-            topic.fail(RoutePlanner.NO_OWNER, true);
+            topic.fail(RoutePlanner.NO_OWNER_ERROR, true);
         } else {
             topic.setOwners(ownerConnections, table.isMoving() ? connectionsFor(table.afterMove(), topic) : List.of());
         }
@@ -185,12 +185,12 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     /** Returns the number of subscription retries that fit into the failover wait. */
-    long failoverRetries() {
+    long maxFailoverRetries() {
         return backend().redirects().failoverWait().toNanos() / REDIRECT_DELAY_NANOS;
     }
 
     private SubscriberConnection connectionTo(Node node) {
-        return connections.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node));
+        return connections.computeIfAbsent(serverAddress(node), absent -> new SubscriberConnection(this, loop, node));
     }
 
     private List<SubscriberConnection> connectionsFor(RoutingTable table, Topic topic) {
@@ -201,7 +201,7 @@ public final class SubscriptionHub implements TableWatcher {
         return found;
     }
 
-    private String server(Node node) {
+    private String serverAddress(Node node) {
         return servers.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
     }
 
@@ -270,13 +270,13 @@ public final class SubscriptionHub implements TableWatcher {
     /** Returns the existing connection to a node, or null. */
     @Nullable
     SubscriberConnection findConnection(Node node) {
-        return node.isNone() ? null : connections.get(server(node));
+        return node.isNone() ? null : connections.get(serverAddress(node));
     }
 
     /** Handles an incoming message. The caller retains ownership of the buffer. */
     void onMessage(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
         if (backend().planner().broadcastsMessages()
-                ? isOriginal(from, message, bytes)
+                ? shouldDeliverBroadcast(from, message, bytes)
                 : handover == null || !handover.tryHold(from, message, bytes)) {
             deliver(message, bytes);
         }
@@ -286,8 +286,8 @@ public final class SubscriptionHub implements TableWatcher {
      * Deduplicates broadcast messages: accepts only notifications from primaries, and messages from the topic's source
      * connection.
      */
-    private boolean isOriginal(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
-        if (message.isPublished() && Notifications.isChannel(message.channel(bytes))) {
+    private boolean shouldDeliverBroadcast(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
+        if (message.isPublished() && Notifications.isKeyspaceChannel(message.channel(bytes))) {
             return loop.table().has(Endpoint.of(from.node()));
         }
         Topic topic = topicOf(message);
@@ -296,7 +296,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     private @Nullable Topic topicOf(PushMessage message) {
         for (Topic.Kind kind : Topic.Kind.values()) {
-            if (kind.message().equals(message.type())) {
+            if (kind.messageType().equals(message.type())) {
                 return topicsOf(kind).get(message.name());
             }
         }

@@ -71,18 +71,18 @@ public final class Subscriptions {
     /** Handles SUBSCRIBE, UNSUBSCRIBE, and their pattern and shard variants. */
     public void serve(
             SubscriptionHub hub, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        session.awaitReplies();
+        session.pauseUntilReplied();
         List<String> names = IntStream.range(1, request.argumentCount())
                 .mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1))
                 .toList();
         for (Topic.Kind kind : Topic.Kind.values()) {
-            if (spec.name().equals(kind.subscribe())) {
+            if (spec.name().equals(kind.subscribeCommand())) {
                 if (dedicated && dedicatedHub == null) {
                     dedicatedHub = hub.createDedicated();
                 }
                 new PendingSubscribe(this, pending)
                         .start(dedicatedHub == null ? hub : dedicatedHub, table, kind, names);
-            } else if (spec.name().equals(kind.unsubscribe())) {
+            } else if (spec.name().equals(kind.unsubscribeCommand())) {
                 unsubscribe(kind, names.isEmpty() ? List.copyOf(topicsOf(kind).keySet()) : names, pending);
             }
         }
@@ -112,17 +112,17 @@ public final class Subscriptions {
     /** Unsubscribes, and replies only after the nodes confirm, so that a later PUBLISH does not count this client. */
     private void unsubscribe(Topic.Kind kind, List<String> names, PendingReply pending) {
         List<CompletableFuture<Void>> acks = new ArrayList<>();
-        ByteBuf confirmations = protocol().write(out -> {
+        ByteBuf confirmations = protocol().encode(out -> {
             for (String name : names) {
                 Topic topic = topics.containsKey(kind) ? topicsOf(kind).remove(name) : null;
                 if (topic != null) {
                     bytes -= name.length() + TOPIC_OVERHEAD_BYTES;
                     acks.add(topic.remove(this));
                 }
-                writeConfirmation(out, kind, kind.unsubscribe(), name);
+                writeConfirmation(out, kind, kind.unsubscribeCommand(), name);
             }
             if (names.isEmpty()) {
-                writeConfirmation(out, kind, kind.unsubscribe(), null);
+                writeConfirmation(out, kind, kind.unsubscribeCommand(), null);
             }
         });
         CompletableFuture<?> unused =
@@ -155,11 +155,11 @@ public final class Subscriptions {
 
     /** Writes a subscribe or unsubscribe confirmation. */
     void writeConfirmation(RespWriter out, Topic.Kind kind, String type, @Nullable String name) {
-        out.push(3).blob(type);
+        out.push(3).bulkString(type);
         if (name == null) {
             out.nullValue();
         } else {
-            out.blob(name.getBytes(StandardCharsets.ISO_8859_1));
+            out.bulkString(name.getBytes(StandardCharsets.ISO_8859_1));
         }
         out.integer(count(kind));
     }
@@ -197,7 +197,7 @@ public final class Subscriptions {
             message.release();
             return;
         }
-        session.sink().message(message);
+        session.sink().writeMessage(message);
         session.memory().update();
         long pendingBytes = session.sink().pendingBytes();
         if (pendingBytes > HARD_LIMIT_BYTES || isSlow(pendingBytes)) {

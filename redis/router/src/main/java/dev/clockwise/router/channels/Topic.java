@@ -30,17 +30,17 @@ final class Topic {
         }
 
         /** Returns the name of the subscribe command. */
-        String subscribe() {
+        String subscribeCommand() {
             return prefix + "subscribe";
         }
 
         /** Returns the name of the unsubscribe command. */
-        String unsubscribe() {
+        String unsubscribeCommand() {
             return prefix + "unsubscribe";
         }
 
         /** Returns the push message type. */
-        String message() {
+        String messageType() {
             return prefix + "message";
         }
     }
@@ -64,20 +64,20 @@ final class Topic {
     private Subscriptions @Nullable [] subscriberSnapshot;
 
     /** Subscribe commands that are waiting for confirmation. */
-    private final Set<PendingSubscribe> requests = new LinkedHashSet<>();
+    private final Set<PendingSubscribe> pendingSubscribes = new LinkedHashSet<>();
 
     private CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Map<SubscriberConnection, NodeSubscription> nodeSubscriptions = new LinkedHashMap<>();
-    /** In Redis Cluster every node receives every message. Only this connection's copies are delivered. */
+    /** The only connection whose messages are delivered in Redis Cluster, where every node receives every message. */
     @Nullable
     SubscriberConnection source;
 
-    private int redirects;
+    private int redirectCount;
     private boolean cleanupScheduled;
 
     /**
-     * Set if another node lost ownership while the cleanup timer was running, so that it also gets the full grace
-     * period.
+     * Set if another node lost ownership while the cleanup timer was running, so that this node also gets the full
+     * grace period.
      */
     private boolean restartCleanupTimer;
 
@@ -103,10 +103,11 @@ final class Topic {
     }
 
     /**
-     * Returns whether any node may deliver messages for this topic. Only such topics can carry keyspace notifications.
+     * Returns whether the topic must be subscribed on every node. This applies to patterns and keyspace notification
+     * channels.
      */
     boolean spansAllNodes() {
-        return kind == Kind.PATTERN || (kind == Kind.CHANNEL && Notifications.isChannel(name));
+        return kind == Kind.PATTERN || (kind == Kind.CHANNEL && Notifications.isKeyspaceChannel(name));
     }
 
     /** Returns the subscribers in subscription order. */
@@ -135,11 +136,11 @@ final class Topic {
 
     /** Keeps the topic open for a pending subscribe command. */
     void addPending(PendingSubscribe request) {
-        requests.add(request);
+        pendingSubscribes.add(request);
     }
 
     void removePending(PendingSubscribe request) {
-        requests.remove(request);
+        pendingSubscribes.remove(request);
         CompletableFuture<?> unused = closeIfUnused();
     }
 
@@ -196,7 +197,7 @@ final class Topic {
 
     void onConfirmed(NodeSubscription subscription) {
         subscription.confirmed = true;
-        redirects = 0;
+        redirectCount = 0;
         completeIfReady();
     }
 
@@ -267,9 +268,9 @@ final class Topic {
      */
     boolean onRedirect(SubscriberConnection connection, NodeSubscription subscription, Redirect redirect) {
         // Existing subscribers do not follow a slot to another shard, because they may have missed messages.
-        long maxMoves = subscribers.isEmpty() ? MAX_REDIRECTS : 0;
-        long limit = redirect.hasTarget() ? maxMoves : hub.failoverRetries();
-        if (++redirects > limit || !nodeSubscriptions.remove(connection, subscription)) {
+        long maxRedirects = subscribers.isEmpty() ? MAX_REDIRECTS : 0;
+        long limit = redirect.hasTarget() ? maxRedirects : hub.maxFailoverRetries();
+        if (++redirectCount > limit || !nodeSubscriptions.remove(connection, subscription)) {
             return false;
         }
         connection.removeTopic(this);
@@ -283,7 +284,7 @@ final class Topic {
 
     /** Fails the pending subscribe commands and disconnects the existing subscribers. */
     void fail(String error, boolean nodeLost) {
-        for (PendingSubscribe request : List.copyOf(requests)) {
+        for (PendingSubscribe request : List.copyOf(pendingSubscribes)) {
             request.fail(error, nodeLost);
         }
         for (Subscriptions subscriber : subscribers()) {
@@ -293,7 +294,7 @@ final class Topic {
 
     /** Unsubscribes on all nodes if no subscriber or pending command is left. */
     private CompletableFuture<Void> closeIfUnused() {
-        if (closed || !subscribers.isEmpty() || !requests.isEmpty()) {
+        if (closed || !subscribers.isEmpty() || !pendingSubscribes.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         closed = true;

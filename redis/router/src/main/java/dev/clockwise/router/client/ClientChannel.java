@@ -28,7 +28,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
-    /** How long a rejected client may keep sending before its socket is closed. */
+    /** Grace period before the socket of a rejected client is closed. */
     private static final long LINGER_SECONDS = 10;
 
     private final Channel channel;
@@ -42,7 +42,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     /** Creates the handler for a new client. {@code sessionFactory} receives this handler as the reply sink. */
     public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, ClientSession> sessionFactory) {
         this.channel = channel;
-        this.output = new OutputBuffer(channel, loop.flush());
+        this.output = new OutputBuffer(channel, loop.writeBatcher());
         this.session = sessionFactory.apply(this);
     }
 
@@ -117,7 +117,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     }
 
     @Override
-    public void reply(ByteBuf reply) {
+    public void writeReply(ByteBuf reply) {
         if (outputClosed) {
             reply.release();
         } else {
@@ -126,8 +126,8 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     }
 
     @Override
-    public void message(ByteBuf message) {
-        reply(message);
+    public void writeMessage(ByteBuf message) {
+        writeReply(message);
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Tracks the memory that the router uses for one client, and enforces its limit. Confined to the client's event loop.
  */
 public final class ClientMemory {
-    private final MemoryBudget memory;
+    private final MemoryBudget budget;
     private final MemoryBudget.Account account;
     private final ReplySink sink;
     private final LongSupplier requestBytes;
@@ -21,8 +21,8 @@ public final class ClientMemory {
     private boolean updateScheduled;
 
     ClientMemory(FleetLoop loop, ReplySink sink, LongSupplier requestBytes, Runnable evict) {
-        this.memory = loop.memory();
-        this.account = memory.open(loop.eventLoop(), evict);
+        this.budget = loop.memory();
+        this.account = budget.openAccount(loop.eventLoop(), evict);
         this.sink = sink;
         this.requestBytes = requestBytes;
     }
@@ -45,29 +45,29 @@ public final class ClientMemory {
     }
 
     /** Tries to reserve additional bytes until the next {@link #update}. */
-    boolean reserve(long bytes) {
+    boolean tryReserve(long bytes) {
         return account.trySetUsage(heldBytes() + bytes);
     }
 
     /** Tries to reserve memory for a reply. */
-    boolean reserveReply(long bytes) {
-        return bytes < MemoryBudget.GRANULARITY_BYTES || (bytes <= memory.maxReplyBytes() && reserve(bytes));
+    boolean tryReserveReply(long bytes) {
+        return bytes < MemoryBudget.GRANULARITY_BYTES || (bytes <= budget.maxReplyBytes() && tryReserve(bytes));
     }
 
     /**
-     * Like {@link #reserveReply}, but leaves space for one more incoming reply, which would otherwise get the client
+     * Like {@link #tryReserveReply}, but leaves space for one more incoming reply, which would otherwise get the client
      * evicted.
      */
-    boolean reserveReplyWithHeadroom(int bytes) {
+    boolean tryReserveReplyWithHeadroom(int bytes) {
         return bytes < MemoryBudget.GRANULARITY_BYTES
-                || (heldBytes() + bytes + ReadBuffers.MAX_READ_BYTES <= memory.totalLimit() - memory.maxReplyBytes()
-                        && reserveReply(bytes));
+                || (heldBytes() + bytes + ReadBuffers.MAX_READ_BYTES <= budget.totalLimit() - budget.maxReplyBytes()
+                        && tryReserveReply(bytes));
     }
 
     /** Returns whether another reply of this size would put the client's unread replies over the backlog limit. */
     boolean exceedsBacklog(int bytes) {
         return bytes >= MemoryBudget.GRANULARITY_BYTES
-                && bufferedReplyBytes + sink.pendingBytes() + bytes > memory.backlogLimit();
+                && bufferedReplyBytes + sink.pendingBytes() + bytes > budget.backlogLimit();
     }
 
     void addBufferedReplyBytes(long delta) {

@@ -5,7 +5,7 @@ final class ClientRateLimiter {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** Pauses have a minimum length because each one needs an event loop timer. */
+    /** Minimum length of a pause, because each pause needs an event loop timer. */
     private static final long MIN_PAUSE_NANOS = NANOS_PER_SECOND / 100;
 
     private final long nanosPerCommand;

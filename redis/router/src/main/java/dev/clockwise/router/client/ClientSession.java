@@ -41,8 +41,8 @@ public final class ClientSession {
         boolean isSubscribed();
 
         /**
-         * Called when the number of unanswered commands decreases. Must not execute commands, because replies may be
-         * being written.
+         * Called when the number of unanswered commands decreases. Must not execute commands, because the session may
+         * be in the middle of writing replies.
          */
         void onRepliesCompleted();
 
@@ -82,7 +82,7 @@ public final class ClientSession {
             Limits limits,
             boolean loginRequired,
             int maxRequestsPerSecond,
-            Function<ClientSession, Handler> handler) {
+            Function<ClientSession, Handler> handlerFactory) {
         this.loop = loop;
         this.id = id;
         this.sink = sink;
@@ -90,7 +90,7 @@ public final class ClientSession {
         this.memory = new ClientMemory(loop, sink, this::requestBytes, this::evict);
         this.replies = new ReplyQueue(sink, memory);
         this.flow = new FlowControl(loop, sink, replies, maxRequestsPerSecond, this::serveRequests);
-        this.handler = handler.apply(this);
+        this.handler = handlerFactory.apply(this);
     }
 
     /** Handles data from the client, taking ownership of the buffer. */
@@ -124,12 +124,13 @@ public final class ClientSession {
             return;
         }
         if (inputClosed && !isPaused()) {
-            awaitReplies(); // a read may still be postponed
+            pauseUntilReplied(); // a read may still be postponed
             if (inFlight() == 0) {
                 closeGracefully();
             }
         }
-        // Keep reading from a blocked client to detect EOF, so that a disconnected client does not consume an element.
+        // Keep reading from a blocked client to detect EOF. Otherwise the BLPOP of a disconnected client could still
+        // pop an element.
         sink.setReading(!isPaused()
                 || (!closing
                         && (flow.isStalled()
@@ -156,7 +157,7 @@ public final class ClientSession {
             return true;
         }
         deferredRequest = request;
-        awaitReplies();
+        pauseUntilReplied();
         return false;
     }
 
@@ -191,13 +192,13 @@ public final class ClientSession {
     }
 
     /** Pauses the client until all its in-flight requests have been answered. */
-    public void awaitReplies() {
-        flow.awaitReplies();
+    public void pauseUntilReplied() {
+        flow.pauseUntilReplied();
     }
 
     /**
-     * Returns whether the replies to in-flight reads may exceed the memory limit. If so, no write may follow them,
-     * because it would prevent postponing them.
+     * Returns whether the replies to in-flight reads may exceed the memory limit. If so, a write must wait for those
+     * replies, because reads that are followed by a write can no longer be dropped and executed again.
      */
     public boolean expectsLargeReplies() {
         return flow.expectsLargeReplies();
@@ -226,16 +227,16 @@ public final class ClientSession {
         if (memory.exceedsBacklog(bytes)
                 && !(isNext(pending) && sink.isWritable())
                 && !closing
-                && pending.onlyReadsFromHere()) {
+                && pending.canPostponeFromHere()) {
             postpone(pending, bytes);
             reply.release();
             return null;
         }
-        if (memory.reserveReplyWithHeadroom(bytes)) {
+        if (memory.tryReserveReplyWithHeadroom(bytes)) {
             return reply;
         }
         reply.release();
-        return error(loop.memory().replyTooLargeError());
+        return encodeError(loop.memory().replyTooLargeError());
     }
 
     private void postpone(PendingReply pending, int bytes) {
@@ -243,10 +244,10 @@ public final class ClientSession {
             requests.putBack(deferredRequest.frame());
             deferredRequest = null;
         }
-        requests.putBack(pending.requestsFromHere());
+        requests.putBack(pending.copyRequestsFromHere());
         replies.dropFrom(pending);
         flow.onReply(bytes, false);
-        awaitReplies();
+        pauseUntilReplied();
         handler.onRepliesCompleted();
         memory.update();
     }
@@ -268,7 +269,7 @@ public final class ClientSession {
 
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
     public boolean reserveOrEvict(long bytes) {
-        if (!memory.reserve(bytes)) {
+        if (!memory.tryReserve(bytes)) {
             evict();
         }
         return !closed;
@@ -279,16 +280,16 @@ public final class ClientSession {
      * has not read.
      */
     public void evict() {
-        long held = memory.heldBytes() + memory.sharedBytes();
-        String reason = "is using " + held + " bytes, and the router is out of buffer memory (the limits are "
+        long usedBytes = memory.heldBytes() + memory.sharedBytes();
+        String reason = "is using " + usedBytes + " bytes, and the router is out of buffer memory (the limits are "
                 + loop.memory().accountLimit() + " per client and "
                 + loop.memory().totalLimit() + " in total)";
         LOG.warn("disconnecting client {} at {}: it {}", id, sink.remoteAddress(), reason);
-        boolean sendError = !closed && sink.pendingBytes() <= held / 2;
+        boolean sendError = !closed && sink.pendingBytes() <= usedBytes / 2;
         Failure.Kind kind = inFlight() == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
         if (sendError) {
-            sink.reply(error(kind.code() + " this client " + reason
+            sink.writeReply(encodeError(kind.code() + " this client " + reason
                     + ": closing the connection; use shorter pipelines, or raise -Xmx"));
             sink.closeLingering();
         } else {
@@ -334,7 +335,7 @@ public final class ClientSession {
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
         rejected = true;
-        nextReply().error("ERR " + error);
+        nextReply().completeWithError("ERR " + error);
         closeGracefully();
     }
 
@@ -366,8 +367,8 @@ public final class ClientSession {
     }
 
     /** Encodes an error reply. */
-    public ByteBuf error(String text) {
-        return protocol.write(out -> out.error(text));
+    public ByteBuf encodeError(String text) {
+        return protocol.encode(out -> out.error(text));
     }
 
     /** Returns the client's protocol version. */

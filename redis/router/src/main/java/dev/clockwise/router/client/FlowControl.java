@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * node connection is not writable, or it exceeds its rate limit. Confined to the client's event loop.
  */
 final class FlowControl {
-    private static final long STALL_NANOS = 1_000_000_000;
+    private static final long STALL_TIMEOUT_NANOS = 1_000_000_000;
 
     private final FleetLoop loop;
     private final ReplySink sink;
@@ -19,7 +19,7 @@ final class FlowControl {
     private final InFlightWindow window = new InFlightWindow();
     private final @Nullable ClientRateLimiter rateLimiter;
     /** Whether a pipelined read has been answered. Until then, replies are assumed to have the maximum size. */
-    private boolean sizesKnown;
+    private boolean replySizesKnown;
     /** When the client's socket last became writable. */
     private long resumedAtNanos;
 
@@ -28,7 +28,7 @@ final class FlowControl {
     private boolean rateLimited;
     private boolean nodeUnwritable;
     /** Whether the next request must wait until all earlier ones have their replies. */
-    private boolean barrier;
+    private boolean awaitingReplies;
 
     /**
      * Creates flow control for a client. A {@code maxRequestsPerSecond} of 0 means no limit. {@code onResume} runs when
@@ -44,12 +44,16 @@ final class FlowControl {
     }
 
     boolean isPaused() {
-        return rateLimited || barrier || nodeUnwritable || replies.size() >= window.size() || !sink.isWritable();
+        return rateLimited
+                || awaitingReplies
+                || nodeUnwritable
+                || replies.size() >= window.size()
+                || !sink.isWritable();
     }
 
     /**
-     * Returns whether the client has not read for a second. Some clients send a whole pipeline before reading, so the
-     * router must keep reading to avoid a deadlock.
+     * Returns whether the client has not read any replies for a second. Some clients send a whole pipeline before
+     * reading, so the router must keep reading their requests to avoid a deadlock.
      */
     boolean isStalled() {
         return stalled;
@@ -57,15 +61,15 @@ final class FlowControl {
 
     /** Charges a request to the rate limit, and returns whether the client is now paused. */
     boolean onRequestServed() {
-        long nanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
-        if (nanos > 0) {
+        long pauseNanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
+        if (pauseNanos > 0) {
             rateLimited = true;
-            loop.schedule(nanos, () -> {
+            loop.schedule(pauseNanos, () -> {
                 rateLimited = false;
                 onResume.run();
             });
         }
-        return nanos > 0;
+        return pauseNanos > 0;
     }
 
     void onSent(NodeConnection connection) {
@@ -80,17 +84,17 @@ final class FlowControl {
 
     void onReply(int bytes, boolean pipelinedRead) {
         window.onReply(bytes);
-        sizesKnown |= pipelinedRead;
-        barrier &= replies.size() > 0;
+        replySizesKnown |= pipelinedRead;
+        awaitingReplies &= replies.size() > 0;
     }
 
-    void awaitReplies() {
-        barrier = replies.size() > 0;
+    void pauseUntilReplied() {
+        awaitingReplies = replies.size() > 0;
     }
 
     boolean expectsLargeReplies() {
         long bytesPerReply =
-                sizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
+                replySizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
         return replies.endsWithRead()
                 && 3 * bytesPerReply * replies.size() > loop.memory().totalLimit();
     }
@@ -102,7 +106,7 @@ final class FlowControl {
         }
         stallCheckScheduled = true;
         long before = resumedAtNanos;
-        loop.schedule(STALL_NANOS, () -> {
+        loop.schedule(STALL_TIMEOUT_NANOS, () -> {
             stallCheckScheduled = false;
             if (!isClosed.getAsBoolean() && !sink.isWritable()) {
                 stalled = resumedAtNanos == before;

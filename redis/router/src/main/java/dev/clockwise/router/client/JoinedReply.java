@@ -18,10 +18,10 @@ public final class JoinedReply {
     private final PendingReply pending;
     private final Function<ByteBuf[], ByteBuf> join;
     private final ByteBuf[] replies;
-    private int missing;
+    private int pendingParts;
     private boolean cancelled;
     private long bufferedBytes;
-    /** Replaces the reply, if follow-up work has failed. */
+    /** The error that replaces the reply if a task passed to {@link #waitFor} has failed. */
     private @Nullable String error;
 
     /**
@@ -33,12 +33,12 @@ public final class JoinedReply {
         this.pending = pending;
         this.join = join;
         this.replies = new ByteBuf[count];
-        this.missing = count;
+        this.pendingParts = count;
         pending.whenDropped(this::release);
     }
 
     /** Returns the call whose reply becomes the part at {@code index}. The call takes ownership of the frame. */
-    public Call call(int index, ByteBuf frame, boolean repeatable) {
+    public Call newPartCall(int index, ByteBuf frame, boolean repeatable) {
         return new RelayedCall(pending, frame, repeatable) {
 
             @Override
@@ -48,7 +48,7 @@ public final class JoinedReply {
 
             @Override
             protected void onFailure(Failure failure) {
-                put(index, pending.session().error(failure.error()));
+                put(index, pending.session().encodeError(failure.error()));
             }
         };
     }
@@ -58,7 +58,7 @@ public final class JoinedReply {
      * the last part is sent.
      */
     public void waitFor(CompletionStage<?> work) {
-        missing++;
+        pendingParts++;
         CompletionStage<?> unused = work.whenComplete((done, cause) -> {
             error = cause == null ? error : NodeClient.CommandFailure.of(cause).error();
             onPartDone();
@@ -97,7 +97,7 @@ public final class JoinedReply {
     }
 
     private void onPartDone() {
-        if (--missing > 0 || pending.isDropped()) {
+        if (--pendingParts > 0 || pending.isDropped()) {
             return;
         }
         ClientSession session = pending.session();
@@ -106,12 +106,12 @@ public final class JoinedReply {
         for (ByteBuf part : replies) {
             copyBytes += part.readableBytes();
         }
-        String refusal = error != null || session.memory().reserveReply(copyBytes)
+        String replyError = error != null || session.memory().tryReserveReply(copyBytes)
                 ? error
                 : session.loop().memory().replyTooLargeError();
         releaseReservation();
         try {
-            pending.complete(() -> refusal == null ? join.apply(replies) : session.error(refusal));
+            pending.complete(() -> replyError == null ? join.apply(replies) : session.encodeError(replyError));
         } finally {
             release();
         }

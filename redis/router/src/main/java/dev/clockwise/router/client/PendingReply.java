@@ -18,7 +18,10 @@ public final class PendingReply {
     @Nullable
     ByteBuf reply;
 
-    /** The request frame, retained only if the request may be postponed. */
+    /**
+     * The request frame, retained only if the request may be postponed (dropped for lack of memory and executed again
+     * later).
+     */
     private @Nullable ByteBuf request;
 
     private @Nullable ReplyGate gate;
@@ -50,7 +53,7 @@ public final class PendingReply {
     }
 
     /** Returns whether this request and all later ones may be postponed. */
-    boolean onlyReadsFromHere() {
+    boolean canPostponeFromHere() {
         PendingReply current = this;
         while (current != null && current.request != null) {
             current = current.next;
@@ -59,7 +62,7 @@ public final class PendingReply {
     }
 
     /** Returns a copy of this request and all later ones. */
-    ByteBuf requestsFromHere() {
+    ByteBuf copyRequestsFromHere() {
         ByteBuf requests = ByteBufAllocator.DEFAULT.ioBuffer();
         for (PendingReply current = this; current != null && current.request != null; current = current.next) {
             requests.writeBytes(current.request, 0, current.request.writerIndex());
@@ -120,17 +123,17 @@ public final class PendingReply {
         try {
             bytes = supplier.get();
         } catch (RuntimeException e) {
-            error(UNEXPECTED_REPLY_ERROR);
+            completeWithError(UNEXPECTED_REPLY_ERROR);
             return;
         }
         complete(bytes);
     }
 
     /** Completes the reply with an error. */
-    public void error(String text) {
+    public void completeWithError(String text) {
         removeGate();
         if (!session.isClosed()) {
-            complete(session.error(text));
+            complete(session.encodeError(text));
         }
     }
 

@@ -22,7 +22,7 @@ public class RelayedCall extends Call {
 
     @Override
     protected void onFailure(Failure failure) {
-        pending.error(failure.error());
+        pending.completeWithError(failure.error());
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class ReplyGate {
             return reply;
         }
         reply.release();
-        return pending.session().error(error);
+        return pending.session().encodeError(error);
     }
 
     /** Discards the held reply. */

@@ -67,7 +67,7 @@ final class ReplyQueue {
             last = first == null ? null : last;
             size--;
             head.releaseRequest();
-            sink.reply(ready);
+            sink.writeReply(ready);
             ready = first == null ? null : takeBuffered(first);
         }
     }

@@ -6,10 +6,10 @@ import io.netty.buffer.ByteBuf;
 public interface ReplySink {
 
     /** Writes the next complete reply, taking ownership of the buffer. */
-    void reply(ByteBuf reply);
+    void writeReply(ByteBuf reply);
 
     /** Writes a Pub/Sub message between replies, taking ownership of the buffer. */
-    default void message(ByteBuf message) {
+    default void writeMessage(ByteBuf message) {
         message.release();
     }
 

@@ -35,7 +35,8 @@ public final class RequestBuffer {
     private final LongPredicate reserveMemory;
 
     /**
-     * Creates a buffer. {@code reserveMemory} is called before the buffer grows, and must close it if it returns false.
+     * Creates a buffer. {@code reserveMemory} is called before the buffer grows, and must close the buffer before
+     * returning false.
      */
     RequestBuffer(boolean loginRequired, Limits limits, LongPredicate reserveMemory) {
         this.reserveMemory = reserveMemory;
@@ -111,7 +112,7 @@ public final class RequestBuffer {
 
     /** Returns the memory in use. */
     long bytes() {
-        return ReadBuffers.exclusiveBytes(unread) + queuedBytes + reader.heldBytes();
+        return ReadBuffers.exclusiveBytes(unread) + queuedBytes + reader.offsetArrayBytes();
     }
 
     /** Returns whether an incomplete request remains. Valid after {@link #next} has returned null. */

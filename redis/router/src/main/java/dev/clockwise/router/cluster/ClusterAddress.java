@@ -29,28 +29,31 @@ public final class ClusterAddress {
     private static final String SCHEME = "cluster://";
     private static final int REDIS_PORT = 6379;
     private static final int MAX_WAIT_SECONDS = 600;
-    private static final Pattern WAIT = option("wait");
-    private static final Pattern VERIFY = option("verify");
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(ms|s)");
+    private static final Pattern WAIT_OPTION = optionPattern("wait");
+    private static final Pattern VERIFY_OPTION = optionPattern("verify");
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(ms|s)");
 
     private final StoreAddress parts;
-    private final Duration wait;
+    private final Duration failoverWait;
     private final @Nullable SslContext tls;
 
     /** With {@code verify=seed}, the host name that is accepted in every node's certificate; otherwise null. */
     private final @Nullable String seedName;
 
-    /** The host name that each server announces. Its certificate may have that name instead of its address. */
+    /**
+     * The host name that each server announces. The server's certificate may be issued for that name instead of its
+     * address.
+     */
     private final Map<String, String> announcedNames = new ConcurrentHashMap<>();
 
     private ClusterAddress(StoreAddress parts, Duration wait, @Nullable String seedName) {
         this.seedName = seedName;
         this.parts = parts;
-        this.wait = wait;
+        this.failoverWait = wait;
         this.tls = parts.tls() ? readTls(parts) : null;
     }
 
-    private static Pattern option(String name) {
+    private static Pattern optionPattern(String name) {
         return Pattern.compile("(?<=[?&])" + name + "=([^&@]*)(?:&(?=[^@]*$)|$)");
     }
 
@@ -65,9 +68,9 @@ public final class ClusterAddress {
      * @throws StoreException if the URI is invalid; the message contains no credentials
      */
     public static ClusterAddress parse(String uri) {
-        Matcher wait = WAIT.matcher(uri);
+        Matcher wait = WAIT_OPTION.matcher(uri);
         String time = wait.find() ? wait.group(1) : "0s";
-        Matcher verify = VERIFY.matcher(wait.replaceFirst(""));
+        Matcher verify = VERIFY_OPTION.matcher(wait.replaceFirst(""));
         String verifyValue = verify.find() ? verify.group(1) : null;
         String rest = verify.replaceFirst("").replaceFirst("[?&]$", "").replaceFirst("/0?(?=(\\?[^@]*)?$)", "");
         StoreAddress parts = StoreAddress.parseRedis(rest, REDIS_PORT)
@@ -106,7 +109,7 @@ public final class ClusterAddress {
     }
 
     private static Duration parseWait(StoreAddress parts, String text) {
-        Matcher time = TIME.matcher(text);
+        Matcher time = DURATION.matcher(text);
         long millis =
                 time.matches() ? Long.parseLong(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1) : -1;
         if (millis < 0 || millis > 1000L * MAX_WAIT_SECONDS) {
@@ -178,7 +181,7 @@ public final class ClusterAddress {
 
     /** Returns how long a command may wait for a failover. */
     public Duration failoverWait() {
-        return wait;
+        return failoverWait;
     }
 
     /** Returns the URI without credentials and options. */

@@ -18,21 +18,24 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
 
     private static final String FOREIGN_NODE_REASON = "the server at its address is not a member of this cluster";
 
-    /** Verifies the node id. No fence is needed, because cluster nodes redirect keys that they do not own. */
+    /**
+     * Returns a handshake step that verifies the node id. The topology version is not checked, because cluster nodes
+     * redirect keys that they do not own.
+     */
     @Override
-    public Handshake.Step handshake(EventLoop loop) {
+    public Handshake.Step handshakeStep(EventLoop loop) {
         return this::verifyNode;
     }
 
     /** Disconnects replaced primaries, which could otherwise acknowledge writes that are later lost. */
     @Override
     public void onTopologyChange(FleetLoop loop) {
-        loop.disconnect(ClusterFeed.REPLACED, connection -> cluster.isReplaced(connection.node()));
+        loop.disconnect(ClusterFeed.REPLACED_REASON, connection -> cluster.isReplaced(connection.node()));
     }
 
     private void verifyNode(Handshake handshake) {
         if (cluster.isReplaced(Node.of(handshake.address().toString()))) {
-            handshake.refuse(ClusterFeed.REPLACED);
+            handshake.reject(ClusterFeed.REPLACED_REASON);
             return;
         }
         CompletableFuture<?> unused = handshake
@@ -44,7 +47,7 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
                     } else if (cluster.hasNodeId(id.toString())) {
                         handshake.accept();
                     } else {
-                        handshake.refuse(FOREIGN_NODE_REASON);
+                        handshake.reject(FOREIGN_NODE_REASON);
                     }
                 });
     }
@@ -55,13 +58,13 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
             return; // the connection reports why it was lost
         }
         if (error.startsWith("BUSY ")) {
-            handshake.refuseAsBusy();
+            handshake.rejectAsBusy();
         } else if (error.contains("cluster support disabled")) {
-            handshake.refuse(FOREIGN_NODE_REASON);
+            handshake.reject(FOREIGN_NODE_REASON);
         } else if (error.startsWith("NOPERM ") || error.startsWith("ERR ")) {
             handshake.accept(); // the command is forbidden or disabled, so retrying would not help
         } else {
-            handshake.refuse(Failure.sanitize(error));
+            handshake.reject(Failure.sanitize(error));
         }
     }
 }

@@ -31,13 +31,13 @@ public final class ClusterIdentity {
     ClusterIdentity() {}
 
     /**
-     * Selects the cluster that most seeds belong to, and returns the seed with the newest view of it. An unresponsive
-     * seed counts toward any cluster that lists its address.
+     * Selects the cluster with the most seeds, and returns the seed that has the newest view of that cluster. An
+     * unresponsive seed counts toward any cluster that lists its address.
      *
      * @param views the views that contain a slot owner, by seed; must not be empty
-     * @throws StoreException if two clusters have the same number of seeds
+     * @throws StoreException if two clusters are tied
      */
-    public static String elect(ClusterAddress address, Map<String, ClusterView> views) {
+    public static String selectSeed(ClusterAddress address, Map<String, ClusterView> views) {
         ToLongFunction<ClusterView> votes = candidate -> address.seeds().stream()
                 .filter(seed -> {
                     ClusterView view = views.get(seed);
@@ -65,7 +65,7 @@ public final class ClusterIdentity {
         return view.members().stream().anyMatch(member -> member.server().equals(server));
     }
 
-    /** Records a seed's answer. Returns true if the seed has just turned out to belong to another cluster. */
+    /** Records a seed's view. Returns true if the seed is newly detected as a member of another cluster. */
     boolean recordSeed(String seed, ClusterView view, ClusterView current) {
         if (current.isSameCluster(view)) {
             memberSeeds.put(seed, view.self().id());
@@ -87,23 +87,25 @@ public final class ClusterIdentity {
                 .collect(Collectors.toMap(
                         ClusterMember::id,
                         owner -> owner.hasAddress() ? owner.server() : before.getOrDefault(owner.id(), "")));
-        memberSeeds.values().removeIf(id -> view.withId(id).isEmpty());
+        memberSeeds.values().removeIf(id -> view.findMember(id).isEmpty());
         memberSeeds.keySet().removeAll(foreignSeeds.keySet());
     }
 
     /**
-     * Returns whether this cluster was recreated with new node ids. The candidate must include the addresses of most
-     * slot owners or most seeds. A single IP address is not enough, because addresses are reused.
+     * Returns whether the candidate is this cluster, recreated with new node ids. It must include the addresses of a
+     * majority of the slot owners or of the seeds. A single seed counts only if it is a DNS name, because IP addresses
+     * are reused.
      */
     boolean isRebuiltAs(ClusterView candidate) {
-        long addresses = ownerAddresses.values().stream()
+        long matchingOwners = ownerAddresses.values().stream()
                 .filter(server -> hasServer(candidate, server))
                 .count();
         List<String> seeds = memberSeeds.keySet().stream()
-                .filter(seed ->
-                        candidate.withId(foreignSeeds.getOrDefault(seed, "")).isPresent())
+                .filter(seed -> candidate
+                        .findMember(foreignSeeds.getOrDefault(seed, ""))
+                        .isPresent())
                 .toList();
-        return 2 * addresses > ownerAddresses.size()
+        return 2 * matchingOwners > ownerAddresses.size()
                 || (2 * seeds.size() > memberSeeds.size()
                         && (seeds.size() > 1 || ServerNameSslContext.isDnsName(ClusterAddress.host(seeds.get(0)))));
     }

@@ -39,7 +39,10 @@ public record ClusterMember(
         return flags.contains("master") && !flags.contains("handshake") && hasAddress();
     }
 
-    /** Returns whether the cluster knows its address. A node loses it when it restarts without its {@code nodes.conf}. */
+    /**
+     * Returns whether this node's address is known. The cluster drops the address of a node that restarts without its
+     * {@code nodes.conf}.
+     */
     public boolean hasAddress() {
         return port > 0 && !flags.contains("noaddr");
     }

@@ -30,7 +30,9 @@ final class ClusterPoller {
         this.dialer = Sentinels.newDialer(environment, loop, options, Handshake.Step.NONE);
     }
 
-    /** Returns the view of the server at {@code HOST:PORT}. If no endpoint type is given, the server is asked for that too. */
+    /**
+     * Fetches the view of the server at {@code HOST:PORT}. Also queries the endpoint type if {@code knownType} is null.
+     */
     CompletableFuture<ClusterView> fetchView(String server, @Nullable EndpointType knownType) {
         Node node = address.node(server);
         NodeConnection connection = connections.get(server);
@@ -50,13 +52,13 @@ final class ClusterPoller {
     }
 
     /** Returns whether a request to the server is still pending. */
-    boolean isBusy(String server) {
+    boolean hasPendingRequest(String server) {
         NodeConnection connection = connections.get(server);
-        return connection != null && connection.pending() > 0;
+        return connection != null && connection.pendingCount() > 0;
     }
 
     /** Closes the connections to all servers except the given ones. */
-    void keepOnly(Set<String> servers) {
+    void closeAllExcept(Set<String> servers) {
         Map.copyOf(connections).forEach((server, connection) -> {
             if (!servers.contains(server)) {
                 connections.remove(server);

@@ -58,11 +58,14 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private static final long FAST_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_DEFERRAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Without a usable view for this long, the topology is stale, and an older view or a rebuilt cluster is accepted. */
-    private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /**
+     * Time without a usable view after which the topology is stale. An older view or a rebuilt cluster is then
+     * accepted.
+     */
+    private static final long STALE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /** How often the seeds are checked, and the endpoint type is read again. */
-    private static final long REVALIDATE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long REVALIDATE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final ClusterAddress address;
     private final UnaryOperator<NodeOptions> options;
@@ -82,7 +85,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private int nextServerIndex;
 
     /** The latest view that is waiting for confirmation from an owner that appears to have lost its slots. */
-    private @Nullable ClusterView deferred;
+    private @Nullable ClusterView deferredView;
 
     private long deferredAtNanos;
 
@@ -107,13 +110,13 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
      *
      * @throws StoreException if the URI is invalid, or no seed reports a cluster with assigned slots
      */
-    public static ClusterSource open(String name) {
-        return open(name, UnaryOperator.identity());
+    public static ClusterSource open(String uri) {
+        return open(uri, UnaryOperator.identity());
     }
 
     /** Like {@link #open(String)}, with customized connection options such as trusted certificates. */
-    public static ClusterSource open(String name, UnaryOperator<NodeOptions> options) {
-        ClusterAddress address = ClusterAddress.parse(name);
+    public static ClusterSource open(String uri, UnaryOperator<NodeOptions> options) {
+        ClusterAddress address = ClusterAddress.parse(uri);
         EventLoops loops = EventLoops.start("clockwise-cluster", 1);
         try {
             ClusterSource source = new ClusterSource(address, options, loops);
@@ -149,16 +152,16 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         if (views.isEmpty()) {
             throw new StoreException(address.toString(), "the cluster cannot be read: " + Formatting.list(problems, 3));
         }
-        ClusterView elected = Objects.requireNonNull(views.get(ClusterIdentity.elect(address, views)));
-        views.forEach((seed, view) -> recordSeed(seed, view, elected));
-        identity.recordAdopted(elected);
-        return elected;
+        ClusterView selected = Objects.requireNonNull(views.get(ClusterIdentity.selectSeed(address, views)));
+        views.forEach((seed, view) -> recordSeed(seed, view, selected));
+        identity.recordAdopted(selected);
+        return selected;
     }
 
     private void recordSeed(String seed, ClusterView view, ClusterView current) {
         if (identity.recordSeed(seed, view, current)) {
             LOG.warn(
-                    "seed {} of {} belongs to another cluster: unless this one was rebuilt, remove the seed",
+                    "seed {} of {} belongs to another cluster: remove the seed, unless the cluster was rebuilt",
                     seed,
                     address);
         }
@@ -170,12 +173,15 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private void tick() {
-        if (now() - revalidatedAtNanos >= REVALIDATE_NANOS) {
+        if (now() - revalidatedAtNanos >= REVALIDATE_INTERVAL_NANOS) {
             revalidatedAtNanos = now();
-            address.seeds().stream().filter(seed -> !poller.isBusy(seed)).forEach(seed -> poll(seed, false));
-            // Always the same member, so that nodes with different settings do not make the topology flap.
+            address.seeds().stream()
+                    .filter(seed -> !poller.hasPendingRequest(seed))
+                    .forEach(seed -> poll(seed, false));
+            // Always read the endpoint type from the same member, so that nodes with different settings do not make the
+            // topology flap.
             state.members().stream().sorted().findFirst().ifPresent(server -> poll(server, true));
-        } else if (deferred != null
+        } else if (deferredView != null
                 || state.hasSuspectedPrimary()
                 || now() - stalledAtNanos < POLL_INTERVAL_NANOS
                 || now() - polledAtNanos >= POLL_INTERVAL_NANOS) {
@@ -195,7 +201,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         List<String> servers = List.copyOf(known);
         for (int i = 0; i < servers.size(); i++) {
             String server = servers.get(Math.floorMod(nextServerIndex++, servers.size()));
-            if (!poller.isBusy(server)) {
+            if (!poller.hasPendingRequest(server)) {
                 poll(server, false);
                 return;
             }
@@ -207,7 +213,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private boolean isStale() {
-        return now() - adoptedAtNanos > STALE_NANOS;
+        return now() - adoptedAtNanos > STALE_TIMEOUT_NANOS;
     }
 
     private void poll(String server, boolean readEndpointType) {
@@ -248,7 +254,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
                     "{} was rebuilt with new node ids: the router serves the new cluster, which may lack the old keys",
                     address);
             identity = new ClusterIdentity();
-            deferred = null;
+            deferredView = null;
             foreignSeeds = List.of();
             adopt(view);
         } else {
@@ -256,21 +262,24 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
     }
 
-    /** A view in which a live owner has lost its slots waits briefly for that owner to confirm it. */
+    /**
+     * Adopts a view. If the view shows that a live owner has lost its slots, first waits briefly for that owner to
+     * confirm.
+     */
     private void adoptUnlessDisputed(ClusterView reported) {
         ClusterView view = ClusterState.withKnownReplicas(state.view(), reported);
-        view = deferred == null ? view : ClusterState.withKnownReplicas(deferred, view);
+        view = deferredView == null ? view : ClusterState.withKnownReplicas(deferredView, view);
         String disputed = state.disputedOwnerIn(view).orElse(null);
-        if (disputed != null && deferred == null) {
+        if (disputed != null && deferredView == null) {
             deferredAtNanos = now();
         }
         if (disputed != null && now() - deferredAtNanos < MAX_DEFERRAL_NANOS) {
-            deferred = view;
+            deferredView = view;
             schedulePoll(address.node(disputed));
             return;
         }
-        if (deferred != null && (view.epoch() >= deferred.epoch() || state.isNewerThan(view))) {
-            deferred = null;
+        if (deferredView != null && (view.epoch() >= deferredView.epoch() || state.isNewerThan(view))) {
+            deferredView = null;
         }
         adopt(view);
     }
@@ -284,7 +293,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         Revision current = feed.current();
         feed.adopt(next.differsFrom(before) ? current.then(next.topology()) : current);
         feed.tell();
-        poller.keepOnly(next.members());
+        poller.closeAllExcept(next.members());
     }
 
     /** @hidden internal */
@@ -299,11 +308,11 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     /** @hidden internal */
     @Override
     public void stalled(@Nullable Node responsiveNode) {
-        boolean first = now() - stalledAtNanos >= FAST_POLL_INTERVAL_NANOS;
-        if (first) {
+        boolean pollDue = now() - stalledAtNanos >= FAST_POLL_INTERVAL_NANOS;
+        if (pollDue) {
             stalledAtNanos = now();
         }
-        if (first && responsiveNode != null) {
+        if (pollDue && responsiveNode != null) {
             schedulePoll(responsiveNode);
         }
     }
@@ -311,7 +320,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private void schedulePoll(Node node) {
         try {
             loop.execute(() -> {
-                if (!poller.isBusy(node.id())) {
+                if (!poller.hasPendingRequest(node.id())) {
                     poll(node.id(), false);
                 }
             });
@@ -343,7 +352,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     /** @hidden internal */
     @Override
     public boolean hasNodeId(String id) {
-        return state.view().withId(id).filter(ClusterMember::hasAddress).isPresent();
+        return state.view().findMember(id).filter(ClusterMember::hasAddress).isPresent();
     }
 
     /**
@@ -399,7 +408,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
 
     /** Returns an empty list, because Redis Cluster keeps no topology history. */
     @Override
-    public List<HistoryEntry> history(long first, long last) {
+    public List<HistoryEntry> history(long firstVersion, long lastVersion) {
         return List.of();
     }
 

@@ -89,7 +89,7 @@ record ClusterState(
                                 && member.slots().isEmpty()
                                 && !member.isSuspected()
                                 && !member.equals(newView.self())
-                        ? view.withId(member.id())
+                        ? view.findMember(member.id())
                                 .filter(ClusterMember::isReplica)
                                 .orElse(member)
                         : member)
@@ -104,9 +104,9 @@ record ClusterState(
      */
     Optional<String> disputedOwnerIn(ClusterView newView) {
         for (ClusterMember owner : view.primaries()) {
-            ClusterMember reported = newView.withId(owner.id()).orElse(owner);
+            ClusterMember reported = newView.findMember(owner.id()).orElse(owner);
             boolean lostSlots = !owner.slots().isEmpty() && reported.slots().isEmpty();
-            boolean hasSuccessor = newView.withId(reported.primaryId())
+            boolean hasSuccessor = newView.findMember(reported.primaryId())
                     .filter(next -> !next.slots().isEmpty() && next.epoch() > owner.epoch())
                     .isPresent();
             if (lostSlots
@@ -120,7 +120,9 @@ record ClusterState(
         return Optional.empty();
     }
 
-    /** Returns whether another view of this cluster misses a failover that this one has. */
+    /**
+     * Returns whether this state has a higher config epoch than another view, which has therefore missed a failover.
+     */
     boolean isNewerThan(ClusterView other) {
         return other.epoch() < view.epoch();
     }

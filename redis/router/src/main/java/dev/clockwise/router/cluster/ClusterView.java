@@ -99,11 +99,11 @@ public record ClusterView(
     }
 
     /** Returns the member with the given Redis Cluster node id. */
-    public Optional<ClusterMember> withId(String id) {
+    public Optional<ClusterMember> findMember(String id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** Returns the owners of slots, even without an address, and the primaries without slots that are not suspected. */
+    /** Returns all slot owners, including those without an address, plus the healthy primaries that own no slots. */
     public List<ClusterMember> primaries() {
         return members.stream()
                 .filter(member -> !member.slots().isEmpty() || (member.isPrimary() && !member.isSuspected()))
@@ -116,9 +116,9 @@ public record ClusterView(
     }
 
     /**
-     * Returns whether a later view describes the same cluster: it lists most of the live owners by node id, or its
-     * owners are a subset of these with the same slots. One shared id is not enough, because a node keeps its id when
-     * it joins another cluster.
+     * Returns whether a later view describes the same cluster. That is the case if it lists a majority of this view's
+     * live slot owners by node id, or if each of its owners has the same slots in this view. One shared id is not
+     * enough, because a node keeps its id when it joins another cluster.
      */
     boolean isSameCluster(ClusterView other) {
         Set<String> ids = other.members.stream().map(ClusterMember::id).collect(Collectors.toSet());
@@ -126,14 +126,14 @@ public record ClusterView(
                 .filter(owner -> owner.hasAddress() && !owner.isSuspected())
                 .toList();
         List<ClusterMember> voters = live.isEmpty() ? owners() : live;
-        boolean listsMost =
+        boolean listsMajority =
                 2 * voters.stream().filter(owner -> ids.contains(owner.id())).count() > voters.size();
         return !other.owners().isEmpty()
-                && (listsMost || other.owners().stream().allMatch(this::hasSameSlotsAt));
+                && (listsMajority || other.owners().stream().allMatch(this::hasSameSlotsFor));
     }
 
-    private boolean hasSameSlotsAt(ClusterMember owner) {
-        return withId(owner.id())
+    private boolean hasSameSlotsFor(ClusterMember owner) {
+        return findMember(owner.id())
                 .filter(known -> known.slots().equals(owner.slots()))
                 .isPresent();
     }
@@ -153,7 +153,8 @@ public record ClusterView(
                     .flatMap(range ->
                             IntStream.rangeClosed(range.first(), range.last()).mapToObj(Position::of))
                     .toList();
-            // A server that was replaced by an empty one is listed under two ids until the old one is forgotten.
+            // A server that was replaced by an empty server is listed under two ids until CLUSTER FORGET removes the
+            // old id.
             boolean shadowed = slots.isEmpty()
                     && primaries().stream()
                             .anyMatch(other -> other.server().equals(member.server()) && !other.equals(member));

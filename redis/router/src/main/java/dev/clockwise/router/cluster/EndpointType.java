@@ -35,7 +35,10 @@ public enum EndpointType {
         return elements(slotsReply).isEmpty() ? fallback(queried) : IP;
     }
 
-    /** Returns the type for a cluster that does not report its own. Certificates usually name hosts. */
+    /**
+     * Returns the type to assume if the cluster does not report one: host names with TLS, because certificates are
+     * usually issued for host names, and IP addresses otherwise.
+     */
     static EndpointType fallback(NodeAddress queried) {
         return queried.tls() ? HOSTNAME : IP;
     }

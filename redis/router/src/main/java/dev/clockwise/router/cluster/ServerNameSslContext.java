@@ -21,7 +21,9 @@ final class ServerNameSslContext extends DelegatingSslContext {
 
     private final UnaryOperator<String> serverNames;
 
-    /** {@code serverNames} returns the name for a {@code HOST:PORT}, or an empty string. */
+    /**
+     * Creates a context. {@code serverNames} returns the SNI name for a {@code HOST:PORT}, or an empty string for none.
+     */
     ServerNameSslContext(SslContext delegate, UnaryOperator<String> serverNames) {
         super(delegate);
         this.serverNames = serverNames;

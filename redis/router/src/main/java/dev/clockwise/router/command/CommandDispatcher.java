@@ -29,9 +29,12 @@ final class CommandDispatcher {
         this.hub = hub;
     }
 
-    /** Executes a command, or throws if it is held or rejected. The caller keeps its reference to the request. */
+    /**
+     * Executes a command, or throws if it is rejected or must wait for resharding. The caller keeps its reference to
+     * the request.
+     */
     void dispatch(RedisClient client, Command command, Backend backend) {
-        switch (command.treatment()) {
+        switch (command.routingMode()) {
             case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyMerger::join);
             case EVERY -> broadcast(command, backend);
             case SCAN -> listing.scan(command, backend);
@@ -48,7 +51,7 @@ final class CommandDispatcher {
 
     private void broadcast(Command command, Backend backend) {
         CommandSpec spec = command.spec();
-        // FIRST is for commands that change something, such as FLUSHALL and SCRIPT LOAD.
+        // FIRST aggregation identifies commands that modify the nodes, such as FLUSHALL and SCRIPT LOAD.
         if (spec.aggregation() == ReplyAggregation.FIRST || spec.name().equals("dbsize")) {
             backend.planner().holdDuringCutover();
         }

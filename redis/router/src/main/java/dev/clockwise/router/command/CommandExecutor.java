@@ -22,10 +22,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Runs each attempt of a command against the current backend, and queues the commands that are held or must be retried.
+ * Runs each attempt of a command against the current backend, and queues commands that must be retried or are held
+ * (paused, for example during a resharding cutover).
  *
- * <p>While a command is queued, no further requests of its client are served. It continues only when the client's other commands
- * have ended or are queued too. That preserves the client's order, and delays no other client. Used in one event loop.
+ * <p>While a command is queued, no further requests of its client are served. The command resumes only when the
+ * client's other commands have completed or are also queued. This preserves each client's command order without
+ * delaying other clients. Confined to one event loop.
  */
 final class CommandExecutor {
     private final FleetLoop loop;
@@ -50,10 +52,10 @@ final class CommandExecutor {
     /** Runs one attempt of a command, and takes the caller's reference to its request. */
     void execute(RedisClient client, Command command, Backend backend) {
         Request request = command.request();
-        boolean taken = false;
+        boolean ownershipTransferred = false;
         try {
-            taken = backend.tryExecute(command);
-            if (!taken) {
+            ownershipTransferred = backend.tryExecute(command);
+            if (!ownershipTransferred) {
                 dispatcher.dispatch(client, command, backend);
             }
         } catch (HeldException held) {
@@ -64,14 +66,15 @@ final class CommandExecutor {
             return;
         } catch (RefusedException refused) {
             client.transaction().markAborted();
-            command.pending().error(refused.error());
+            command.pending().completeWithError(refused.error());
         } finally {
-            if (!taken) {
+            if (!ownershipTransferred) {
                 request.release();
             }
         }
         if (command.firstFailure() == null) {
-            request.trim(); // the argument index of a request in flight does not count toward the memory limit
+            request.discardLargeOffsets(); // frees the argument index, which is not counted toward the memory limit
+            // while the request is in flight
         }
         if (command.heldAtNanos().isPresent()) {
             moveWaits.add(loop.nanoTime() - command.heldAtNanos().getAsLong());
@@ -94,7 +97,7 @@ final class CommandExecutor {
         waiting.computeIfAbsent(client, absent -> new TreeSet<>(Comparator.comparingLong(Command::sequence)))
                 .add(command);
         command.pending().whenDropped(() -> remove(client, command));
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
     }
 
     private void remove(RedisClient client, Command command) {
@@ -134,12 +137,12 @@ final class CommandExecutor {
         int remaining = queue.size();
         for (Command command : queue) {
             // A later command that is not in the queue may have been executed.
-            boolean overtaken = client.lastCommand() - command.sequence() != --remaining
-                    && (!backend.mayReorderReads() || client.lastWrite() >= command.sequence());
+            boolean overtaken = client.lastCommandSequence() - command.sequence() != --remaining
+                    && (!backend.mayReorderReads() || client.lastWriteSequence() >= command.sequence());
             Failure failure = command.firstFailure();
             if (failure != null && overtaken) {
                 command.request().release();
-                command.pending().error(failure.error());
+                command.pending().completeWithError(failure.error());
             } else if (command.pending().isDropped() || waiting.containsKey(client)) {
                 enqueue(client, command);
                 command.request().release();
@@ -150,7 +153,7 @@ final class CommandExecutor {
     }
 
     /** Returns the memory of a client's queued commands. */
-    long bytes(RedisClient client) {
+    long queuedBytes(RedisClient client) {
         SortedSet<Command> queue = waiting.isEmpty() ? null : waiting.get(client);
         return queue == null
                 ? 0

@@ -42,7 +42,10 @@ public final class RedisCommands {
     private final Sampler sampler;
     private final Set<RedisClient> localClients = new LinkedHashSet<>();
 
-    /** {@code backends} returns the backend of a table, and is called in the event loop. */
+    /**
+     * Creates the entry point. {@code backends} returns the backend for a routing table, and is called in the event
+     * loop.
+     */
     public RedisCommands(
             FleetLoop loop,
             Function<RoutingTable, Backend> backends,
@@ -92,18 +95,18 @@ public final class RedisCommands {
         Backend backend = backends.apply(table);
         ClientSession session = client.session();
         CommandSpec spec = discovery.table().find(request);
-        boolean queued = client.transaction().isOpen();
-        RoutingMode treatment = spec == null
+        boolean inTransaction = client.transaction().isOpen();
+        RoutingMode routingMode = spec == null
                 ? RoutingMode.REFUSED
-                : queued && !LocalCommands.bypassesTransaction(spec)
+                : inTransaction && !LocalCommands.bypassesTransaction(spec)
                         ? RoutingMode.TRANSACTION
                         : spec.routingMode(request);
-        boolean smallRead = spec != null && isSmallRead(spec, treatment, request);
+        boolean smallRead = spec != null && isSmallRead(spec, routingMode, request);
         // A new routing table may use a different connection to the same server, on which this request could overtake
         // earlier ones.
         if (session.inFlight() > 0
                 && (client.lastGeneration != table.generation()
-                        || (spec != null && !queued && requiresEmptyPipeline(backend, spec, treatment))
+                        || (spec != null && !inTransaction && requiresEmptyPipeline(backend, spec, routingMode))
                         || (!smallRead && session.expectsLargeReplies()))) {
             return false;
         }
@@ -113,32 +116,32 @@ public final class RedisCommands {
         if (spec == null || !error.isEmpty()) {
             request.release();
             client.transaction().markAborted();
-            pending.error(error);
+            pending.completeWithError(error);
             return true;
         }
         if (smallRead) {
             pending.allowPostponing(request.frame());
         }
         sampler.onCommand(backend.planner(), spec, request);
-        executor.execute(client, new Command(client, spec, treatment, request, pending), backend);
+        executor.execute(client, new Command(client, spec, routingMode, request, pending), backend);
         return true;
     }
 
-    private static boolean isSmallRead(CommandSpec spec, RoutingMode treatment, Request request) {
+    private static boolean isSmallRead(CommandSpec spec, RoutingMode routingMode, Request request) {
         return spec.kind() == CommandKind.READ
-                && (treatment == RoutingMode.KEYED
-                        || treatment == RoutingMode.SPLIT
-                        || treatment == RoutingMode.ELEMENT_SCAN)
+                && (routingMode == RoutingMode.KEYED
+                        || routingMode == RoutingMode.SPLIT
+                        || routingMode == RoutingMode.ELEMENT_SCAN)
                 && request.frame().readableBytes() < MemoryBudget.GRANULARITY_BYTES;
     }
 
     /** Returns whether a command changes connection state or uses a different node connection than earlier commands. */
-    private static boolean requiresEmptyPipeline(Backend backend, CommandSpec spec, RoutingMode treatment) {
-        return switch (treatment) {
+    private static boolean requiresEmptyPipeline(Backend backend, CommandSpec spec, RoutingMode routingMode) {
+        return switch (routingMode) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
             case REFUSED -> spec.name().equals("wait");
-            default -> backend.requiresEmptyPipeline(treatment);
+            default -> backend.requiresEmptyPipeline(routingMode);
         };
     }
 
@@ -153,7 +156,7 @@ public final class RedisCommands {
 
     /** Returns the error if this client may not run the command now, or an empty string. */
     private String validate(RedisClient client, Backend backend, CommandSpec spec, Request request) {
-        if (!spec.accepts(request.argumentCount())) {
+        if (!spec.acceptsArgumentCount(request.argumentCount())) {
             return spec.arityError();
         }
         if (!client.session().requests().isLoggedIn() && !AuthCommands.isAllowedBeforeAuth(spec)) {
@@ -173,8 +176,8 @@ public final class RedisCommands {
     private final class ConnectedClient extends RedisClient implements ClientSession.Handler {
 
         /**
-         * The routing table generation of the client's last request. A held request may be sent under a later one, but
-         * the client is paused until then.
+         * The routing table generation of the client's last request. A queued request may be sent under a later
+         * generation, but the client is paused until that request completes.
          */
         private long lastGeneration;
 
@@ -199,7 +202,7 @@ public final class RedisCommands {
 
         @Override
         public long heldBytes() {
-            return super.heldBytes() + executor.bytes(this) + blocking.bytes(this);
+            return super.heldBytes() + executor.queuedBytes(this) + blocking.retainedBytes(this);
         }
 
         @Override

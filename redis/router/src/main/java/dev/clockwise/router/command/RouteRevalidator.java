@@ -34,7 +34,7 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscove
             request = new RequestReader(Limits.DEFAULT).read(bytes);
             return request != null
                     && !bytes.isReadable()
-                    && lead(backends.apply(table).planner(), request, node);
+                    && routesTo(backends.apply(table).planner(), request, node);
         } catch (ProtocolException | RefusedException unreadable) {
             return false;
         } finally {
@@ -44,10 +44,10 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscove
         }
     }
 
-    private boolean lead(RoutePlanner planner, Request request, Node node) {
+    private boolean routesTo(RoutePlanner planner, Request request, Node node) {
         CommandSpec spec = discovery.table().find(request);
         // Replication is set up when a command is planned, and the older table may not have had replicas.
-        if (spec == null || planner.needsConfirmation(spec)) {
+        if (spec == null || planner.requiresReplication(spec)) {
             return false;
         }
         List<byte[]> keys = planner.keysOf(spec, request);

@@ -106,9 +106,9 @@ public final class Fence {
         }
         return connection
                 .connectNow()
-                .thenCompose(
-                        connected -> new Raiser(NodeClient.over(connection), fencing::storedVersion, connection.runId())
-                                .raiseTo(version));
+                .thenCompose(connected -> new Raiser(
+                                NodeClient.over(connection), fencing::readStoreVersion, connection.runId())
+                        .raiseTo(version));
     }
 
     /** Raises the fence of one server. */

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the minimum topology version for a server from its {@link Fence}, or from the topology store if the fence
- * is missing, and repairs the fence. Confined to one event loop.
+ * Determines the minimum topology version required to use a server. The version comes from the server's {@link Fence}
+ * key, or from the topology store if that key is missing. Also repairs the fence. Confined to one event loop.
  */
 final class FenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
@@ -35,10 +35,10 @@ final class FenceCheck {
             if (handshake.isClusterNode()
                     || (error != null
                             && NodeClient.CommandFailure.of(error).error().startsWith("MOVED "))) {
-                handshake.refuse(
+                handshake.reject(
                         "it is a node of a Redis Cluster: use cluster://" + handshake.address() + " as the topology");
             } else if (error != null) {
-                refuse(handshake, NodeClient.CommandFailure.of(error));
+                reject(handshake, NodeClient.CommandFailure.of(error));
             } else if (handshake.role() == ConnectionRole.OBSERVER) {
                 handshake.accept();
             } else if (check.matchesRunId()) {
@@ -54,16 +54,17 @@ final class FenceCheck {
         return read(fencing, handshake)
                 .thenCompose(check -> check.isHealthy()
                         ? CompletableFuture.completedFuture(check.fence)
-                        : fencing.storedVersion().thenCompose(check::correct));
+                        : fencing.readStoreVersion().thenCompose(check::reconcile));
     }
 
     private boolean isHealthy() {
-        return fence <= handshake.version() && !needsWriting();
+        return fence <= handshake.currentVersion() && !needsWriting();
     }
 
     /**
-     * Returns whether the fence must be rewritten. With a file store, a missing fence is fine. A leftover claim is
-     * always replaced, because its owner may have disconnected.
+     * Returns whether the fence must be rewritten. With a file store, a missing fence is acceptable. A leftover claim
+     * (the placeholder stored while a fence is being restored) is always replaced, because its writer may have
+     * disconnected.
      */
     private boolean needsWriting() {
         return fencing.hasRemoteStore()
@@ -76,8 +77,8 @@ final class FenceCheck {
      * store's version is forged, or the store was restored from a backup. A mover also kills outdated connections
      * before the cutover, so no keys have moved if this connection is still able to clear the fence.
      */
-    private CompletableFuture<Long> correct(long storeVersion) {
-        long newest = Math.max(storeVersion, handshake.version());
+    private CompletableFuture<Long> reconcile(long storeVersion) {
+        long newest = Math.max(storeVersion, handshake.currentVersion());
         if (fence <= newest) {
             return write(storeVersion);
         }
@@ -96,9 +97,10 @@ final class FenceCheck {
     }
 
     /**
-     * Lowers the fence if no mover is connected. A topology file may be an outdated copy, so its version cannot be
-     * trusted. However, a mover stays connected from raising the fence until it kills outdated connections, and a mover
-     * that connects after CLIENT LIST raises the fence again for its hold.
+     * Lowers the fence if no mover is connected. A topology file may be an outdated copy, so its version alone does not
+     * prove that lowering is safe. Checking for movers is sufficient: a mover stays connected from raising the fence
+     * until it has killed outdated connections, and a mover that connects later raises the fence again before its
+     * cutover.
      */
     private CompletableFuture<Long> lowerTo(long version) {
         return handshake.client().clients("TYPE", "normal").thenCompose(clients -> {
@@ -127,20 +129,20 @@ final class FenceCheck {
         });
     }
 
-    private static void refuse(Handshake handshake, NodeClient.CommandFailure failed) {
+    private static void reject(Handshake handshake, NodeClient.CommandFailure failed) {
         if (!failed.isErrorReply()) {
             return; // the connection reports why it was lost
         }
         if (failed.error().startsWith("BUSY ")) {
-            handshake.refuseAsBusy();
+            handshake.rejectAsBusy();
         } else if (failed.error().startsWith("NOAUTH ")) {
-            handshake.refuse(
-                    handshake.address().group() != null
+            handshake.reject(
+                    handshake.address().sentinelAddress() != null
                             ? "it requires a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
                             : "it requires a password: write redis://:PASSWORD@HOST:PORT, or"
                                     + " redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
-            handshake.refuse("its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
+            handshake.reject("its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
                     + Failure.sanitize(failed.error()) + ")");
         }
     }
@@ -161,9 +163,9 @@ final class FenceCheck {
         return fence == Fence.NONE && !rawValue.isEmpty() && !rawValue.startsWith(Fence.CLAIM_PREFIX);
     }
 
-    /** Uses the store's current version, which is an upper bound for any fence. */
+    /** Checks the connection against the store's current version, which is an upper bound for any fence. */
     private void checkAgainstStore() {
-        CompletableFuture<?> unused = fencing.storedVersion()
+        CompletableFuture<?> unused = fencing.readStoreVersion()
                 .thenCompose(this::write)
                 .whenComplete((storeVersion, error) -> {
                     if (error == null) {
@@ -181,7 +183,7 @@ final class FenceCheck {
     private void onStoreUnavailable() {
         if (handshake.role() == ConnectionRole.MOVER
                 || (fencing.hasRemoteStore() && !(isRunIdUnknown() && fence != Fence.NONE))) {
-            handshake.refuse("it has lost its fence, and the store of the topology cannot be read:"
+            handshake.reject("it has lost its fence, and the store of the topology cannot be read:"
                     + " new connections wait for the store, because keys may have moved");
         } else {
             CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.highestFenceIfUnreadable())
@@ -200,7 +202,7 @@ final class FenceCheck {
         if (isForged()) {
             warnForged();
         }
-        return new Fence.Raiser(handshake.client(), fencing::storedVersion, handshake.runId())
+        return new Fence.Raiser(handshake.client(), fencing::readStoreVersion, handshake.runId())
                 .raiseTo(storeVersion)
                 .handle((raised, error) -> {
                     if (error != null && error.getCause() instanceof NodeClient.CommandFailure failed) {

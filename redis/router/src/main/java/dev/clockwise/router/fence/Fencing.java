@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The handshake step that admits a connection only if its topology version is at least the server's {@link Fence}.
- * Confined to one event loop.
+ * The handshake step that admits a connection only if its topology version is at least the server's {@link Fence}, the
+ * minimum version stored on that server. Confined to one event loop.
  */
 public final class Fencing implements Handshake.Step {
     /** The start of the reason for refusing a server that has seen a newer topology. */
-    public static final String FENCED = "it is fenced at version ";
+    public static final String FENCED_REASON_PREFIX = "it is fenced at version ";
 
     /** How often a fenced-out connection checks whether the new routing table has arrived. */
     private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -35,7 +35,7 @@ public final class Fencing implements Handshake.Step {
     private final Consumer<Handshake> preCheck;
     private final Set<String> warnings = new HashSet<>();
 
-    /** The highest fence that any event loop of this process has found above its version. */
+    /** The highest fence that has exceeded this process's topology version. Shared by all event loops. */
     private final AtomicLong highestFence;
 
     /** Creates the step. The source is read when a server's fence is missing or newer than this process's version. */
@@ -71,34 +71,34 @@ public final class Fencing implements Handshake.Step {
 
     /** Continues the handshake once the server's minimum version is known. */
     void applyFence(Handshake handshake, long fence) {
-        if (fence <= handshake.namedVersion()) {
+        if (fence <= handshake.announcedVersion()) {
             handshake.accept();
-        } else if (fence <= handshake.version()) {
+        } else if (fence <= handshake.currentVersion()) {
             handshake.restart(fence);
         } else if (handshake.role() == ConnectionRole.MOVER) {
-            handshake.refuse(FENCED + fence + ", and this command works under version " + handshake.namedVersion()
-                    + ": the topology has changed");
+            handshake.reject(FENCED_REASON_PREFIX + fence + ", and this command works under version "
+                    + handshake.announcedVersion() + ": the topology has changed");
         } else if (!handshake.isDone()) {
             refreshTopology(handshake, fence);
         }
     }
 
     /**
-     * Returns the highest fence seen so far if the source is unreadable, and 0 otherwise. A router that has seen a
-     * newer fence must not use a server that lost its own. If the source is readable it takes precedence, because that
-     * fence may have been forged.
+     * Returns the highest fence seen so far if the topology source is unreadable, and 0 otherwise. After seeing a newer
+     * fence on one server, a router must not use another server that has lost its fence. A readable source takes
+     * precedence, because the newer fence may have been forged.
      */
     CompletableFuture<Long> highestFenceIfUnreadable() {
         return highestFence.get() == 0
                 ? CompletableFuture.completedFuture(0L)
-                : version(source.read()).handle((version, error) -> error == null ? 0 : highestFence.get());
+                : versionWithTimeout(source.read()).handle((version, error) -> error == null ? 0 : highestFence.get());
     }
 
     private void refreshTopology(Handshake handshake, long fence) {
         highestFence.accumulateAndGet(fence, Math::max);
-        CompletableFuture<?> unused = storedVersion().whenComplete((stored, error) -> {
+        CompletableFuture<?> unused = readStoreVersion().whenComplete((stored, error) -> {
             if (error == null && stored < fence) {
-                handshake.refuse(FENCED + fence + ", and the source has version " + stored
+                handshake.reject(FENCED_REASON_PREFIX + fence + ", and the source has version " + stored
                         + " only: publish the newest topology there with version " + fence + " or more;"
                         + " only if no keys were moved, send DEL clockwise:fence to the server itself");
             } else {
@@ -109,23 +109,23 @@ public final class Fencing implements Handshake.Step {
     }
 
     private void awaitTable(Handshake handshake, long fence, long deadlineNanos) {
-        if (handshake.isDone() || fence <= handshake.version()) {
+        if (handshake.isDone() || fence <= handshake.currentVersion()) {
             applyFence(handshake, fence);
         } else if (loop.ticker().nanoTime() - deadlineNanos < 0) {
             Future<?> unused = loop.schedule(
                     () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {
-            handshake.refuse(FENCED + fence + ", but this router only has version " + handshake.version()
-                    + ": waiting for the newer topology");
+            handshake.reject(FENCED_REASON_PREFIX + fence + ", but this router only has version "
+                    + handshake.currentVersion() + ": waiting for the newer topology");
         }
     }
 
     /** Reads the latest version from the store, with a timeout. The future completes in this event loop. */
-    CompletableFuture<Long> storedVersion() {
-        return version(source.readNewest());
+    CompletableFuture<Long> readStoreVersion() {
+        return versionWithTimeout(source.readNewest());
     }
 
-    private CompletableFuture<Long> version(CompletionStage<Revision> read) {
+    private CompletableFuture<Long> versionWithTimeout(CompletionStage<Revision> read) {
         CompletableFuture<Long> version = read.toCompletableFuture().thenApply(Revision::version);
         Duration timeout = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
         Future<?> timer = loop.schedule(() -> version.cancel(false), timeout.toNanos(), TimeUnit.NANOSECONDS);

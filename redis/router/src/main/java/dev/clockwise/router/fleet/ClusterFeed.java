@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public interface ClusterFeed {
 
     /** The reason reported for disconnecting a {@linkplain #isReplaced replaced} primary. */
-    String REPLACED = "the cluster is failing over to its replica";
+    String REPLACED_REASON = "the cluster is failing over to its replica";
 
     /** Returns the options with the TLS settings of the cluster URI applied. */
     NodeOptions secured(NodeOptions options);

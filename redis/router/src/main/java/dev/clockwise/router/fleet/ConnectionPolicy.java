@@ -14,7 +14,7 @@ import io.netty.channel.EventLoop;
 public interface ConnectionPolicy {
 
     /** Returns the last step of each handshake in an event loop. */
-    Handshake.Step handshake(EventLoop loop);
+    Handshake.Step handshakeStep(EventLoop loop);
 
     /** Returns the observer of a loop's shared connections, which passes events on to {@code next}. */
     default NodeObserver observer(FleetLoop loop, NodeObserver next) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionPool {
-    /** Also the interval between sweeps. */
+    /** Idle time after which a connection is closed. Also the interval between sweeps. */
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private record PoolKey(Endpoint endpoint, RedisProtocol protocol) {}
@@ -27,7 +27,7 @@ public final class ConnectionPool {
 
     private final FleetLoop loop;
 
-    /** The oldest is first. A sweep is scheduled while the map is not empty. */
+    /** The idle connections, oldest first. A sweep is scheduled while the map is not empty. */
     private final Map<PoolKey, ArrayDeque<IdleConnection>> idle = new LinkedHashMap<>();
 
     ConnectionPool(FleetLoop loop) {
@@ -40,7 +40,7 @@ public final class ConnectionPool {
         while (queue != null && !queue.isEmpty()) {
             NodeConnection connection = queue.removeLast().connection();
             if (!connection.isClosed()) {
-                connection.rename();
+                connection.announceVersion();
                 return connection;
             }
         }
@@ -50,7 +50,7 @@ public final class ConnectionPool {
     /** Returns a connection to the pool. It must have no pending replies and no server-side state. */
     public void release(NodeConnection connection) {
         connection.markStateless();
-        connection.rename();
+        connection.announceVersion();
         if (idle.isEmpty()) {
             loop.schedule(IDLE_TIMEOUT_NANOS, this::sweep);
         }
@@ -59,9 +59,12 @@ public final class ConnectionPool {
                 .addLast(new IdleConnection(connection, loop.nanoTime()));
     }
 
-    /** Updates the client names of idle connections with the current topology version. The mover waits for this. */
-    void rename() {
-        idle.values().forEach(queue -> queue.forEach(entry -> entry.connection().rename()));
+    /**
+     * Reports the current topology version in the client names of idle connections. During resharding, the mover waits
+     * until all connections report the new version.
+     */
+    void announceVersion() {
+        idle.values().forEach(queue -> queue.forEach(entry -> entry.connection().announceVersion()));
     }
 
     private void sweep() {

@@ -15,14 +15,14 @@ public enum FailurePolicy {
     /** The default time to live of a key written to a fallback node. */
     public static final Duration STAND_IN_LIFE = Duration.ofSeconds(30);
 
-    private final String word;
+    private final String configName;
 
-    FailurePolicy(String word) {
-        this.word = word;
+    FailurePolicy(String configName) {
+        this.configName = configName;
     }
 
     /** Returns the policy's name in configuration files. */
     public String word() {
-        return word;
+        return configName;
     }
 }

@@ -51,13 +51,13 @@ public final class Fleet implements AutoCloseable {
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
-    private volatile RoutingTable accepted;
+    private volatile RoutingTable acceptedTable;
 
     /** Completes when all event loops are prepared for the accepted table, including the topology after its move. */
     private CompletableFuture<Void> prepared = CompletableFuture.completedFuture(null);
 
     /** Why the source's latest revision was rejected; null if it was accepted. */
-    private volatile @Nullable String refusal;
+    private volatile @Nullable String rejectionReason;
 
     /** The source's current read error, if any. Independent of a rejection. */
     private volatile @Nullable RuntimeException sourceError;
@@ -80,25 +80,32 @@ public final class Fleet implements AutoCloseable {
                 options,
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
                 new LoopScheduler());
-        Map<String, InDoubtConnections> unconfirmed = new ConcurrentHashMap<>();
-        ConnectionPolicy connections = connectionPolicy(handshakeHook);
+        Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
+        ConnectionPolicy connectionPolicy = connectionPolicy(handshakeHook);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
-                    environment, loop, options.nodes(), unconfirmed, connections.handshake(loop), sentinels::tracker);
-            loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, connections, loops.isEmpty()));
+                    environment,
+                    loop,
+                    options.nodes(),
+                    inDoubt,
+                    connectionPolicy.handshakeStep(loop),
+                    sentinels::tracker);
+            loops.put(
+                    loop,
+                    new FleetLoop(environment, loop, dialer, sentinels, state, connectionPolicy, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.eventLoop().execute(loop::connectAll));
-        checks = new HealthChecks(controlLoop(), state, connections, options.checks());
-        accepted = state.table();
-        waits.onTableChanged(accepted, controlLoop());
-        HoldWatchdog deadline = new HoldWatchdog(
+        checks = new HealthChecks(controlLoop(), state, connectionPolicy, options.checks());
+        acceptedTable = state.table();
+        waits.onTableChanged(acceptedTable, controlLoop());
+        HoldWatchdog watchdog = new HoldWatchdog(
                 source, environment, controlLoop(), options.nodes().replyTimeout(), version -> {
                     state.markHoldOverdue(version);
                     wakeLoops();
                 });
-        controlLoop().watch(deadline);
-        controlLoop().eventLoop().execute(() -> deadline.onTableChanged(state.table()));
+        controlLoop().watch(watchdog);
+        controlLoop().eventLoop().execute(() -> watchdog.onTableChanged(state.table()));
         subscription = source.watch(new SourceListener());
     }
 
@@ -106,7 +113,8 @@ public final class Fleet implements AutoCloseable {
      * Starts a fleet on the caller's event loops. The caller must close the fleet before the event loops.
      *
      * @param readmission runs before a recovered node serves again, under {@link FailurePolicy#REROUTE}
-     * @param handshakeHook runs in each handshake before the fence is read, and may reject the connection
+     * @param handshakeHook runs in each handshake before the server's minimum topology version is checked, and may
+     *     reject the connection
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Fleet start(
@@ -138,7 +146,7 @@ public final class Fleet implements AutoCloseable {
      */
     private RoutingTable tableOf(Handshake handshake) {
         RoutingTable current = state.table();
-        return handshake.namedVersion() > current.version() ? accepted : current;
+        return handshake.announcedVersion() > current.version() ? acceptedTable : current;
     }
 
     private final class LoopScheduler implements FleetState.Scheduler {
@@ -182,35 +190,35 @@ public final class Fleet implements AutoCloseable {
 
     /** Applies a topology change in four steps. */
     private synchronized void applyRevision(Revision revision) {
-        if (revision.version() <= accepted.version()) {
+        if (revision.version() <= acceptedTable.version()) {
             return;
         }
         // 1. Build the next table. If that fails, keep the current one.
         RoutingTable next;
-        boolean alreadyPrepared = accepted.isPreparedFor(revision);
+        boolean alreadyPrepared = acceptedTable.isPreparedFor(revision);
         try {
             if (!alreadyPrepared) {
                 requireServable(revision);
             }
             requireCompatiblePolicy(revision);
-            if (revision.version() == accepted.version() + 1) {
-                revision.requireReplicationKept(accepted.revision());
+            if (revision.version() == acceptedTable.version() + 1) {
+                revision.requireReplicationKept(acceptedTable.revision());
             }
-            next = accepted.advanceTo(revision);
+            next = acceptedTable.advanceTo(revision);
         } catch (IllegalArgumentException e) {
             String error = String.valueOf(e.getMessage());
-            refusal = error;
+            rejectionReason = error;
             options.events().forEach(events -> events.onRefusal(revision, table().revision(), error));
             return;
         }
-        accepted = next;
-        refusal = null;
+        acceptedTable = next;
+        rejectionReason = null;
         if (next.isCluster()) {
             publish(next); // the cluster has changed already
             return;
         }
         if (next.holds()) {
-            publish(next); // a mover waits for this, so it comes before step 2
+            publish(next); // publish before step 2, because the mover is waiting for this router to pause commands
         }
         // 2. Let each loop connect to the new nodes, for at most one second. Commands still use the current table. A
         // move needs this only once, when it starts.
@@ -231,7 +239,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     private void wakeLoops() {
-        loops.values().forEach(loop -> loop.eventLoop().execute(loop::catchUp));
+        loops.values().forEach(loop -> loop.eventLoop().execute(loop::adoptLatestTable));
     }
 
     /** Returns statistics on commands delayed by resharding. */
@@ -258,7 +266,7 @@ public final class Fleet implements AutoCloseable {
      */
     public @Nullable String refusal() {
         RuntimeException error = sourceError;
-        return error == null || error instanceof StoreException ? refusal : error.getMessage();
+        return error == null || error instanceof StoreException ? rejectionReason : error.getMessage();
     }
 
     /** Returns why the topology store is unreachable, or null if it is reachable. */

@@ -25,7 +25,7 @@ public final class FleetLog implements FleetEvents {
     @Override
     public void onTopology(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            return; // clients are waiting, so MoveWaits logs the hold afterward
+            return; // clients are paused for the cutover, so MoveWaits logs it afterward
         }
         if (revision.state() == Revision.State.COPYING) {
             LOG.info(
@@ -54,11 +54,11 @@ public final class FleetLog implements FleetEvents {
         warnAboutLikelyMistakes("the new topology", revision);
     }
 
-    private static String describeSyncStates(Replication section) {
-        return section.notInSync().isEmpty()
+    private static String describeSyncStates(Replication replicationState) {
+        return replicationState.notInSync().isEmpty()
                 ? "all nodes are in sync"
                 : Formatting.list(
-                        section.notInSync().stream()
+                        replicationState.notInSync().stream()
                                 .map(member -> "node " + Formatting.quoted(member.id()) + " is "
                                         + member.state().word())
                                 .toList(),
@@ -85,8 +85,8 @@ public final class FleetLog implements FleetEvents {
             Node other = byAddress.putIfAbsent(address, node);
             if (other != null) {
                 LOG.warn(
-                        "{} gives nodes {} and {} one address, {}: that server gets both shares, and SCAN and DBSIZE"
-                                + " count its keys twice; give each node its own server",
+                        "{} gives nodes {} and {} the same address, {}: that server gets both shares,"
+                                + " and SCAN and DBSIZE count its keys twice; use a separate server for each node",
                         subject,
                         other.quotedId(),
                         node.quotedId(),
@@ -96,9 +96,12 @@ public final class FleetLog implements FleetEvents {
     }
 
     @Override
-    public void onRefusal(Revision refused, Revision kept, String reason) {
+    public void onRefusal(Revision rejected, Revision current, String reason) {
         LOG.error(
-                "topology version {} was rejected, keeping version {}: {}", refused.version(), kept.version(), reason);
+                "topology version {} was rejected, keeping version {}: {}",
+                rejected.version(),
+                current.version(),
+                reason);
     }
 
     @Override

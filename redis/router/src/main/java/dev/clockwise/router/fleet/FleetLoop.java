@@ -73,7 +73,10 @@ public final class FleetLoop {
 
     /** Revalidates queued commands after a routing table change. */
     public interface RouteValidator {
-        /** Returns whether the queued command still routes to this node and is not held. Does not modify the frame. */
+        /**
+         * Returns whether the queued command still routes to this node and is not paused by resharding. Does not modify
+         * the frame.
+         */
         boolean isStillValid(RoutingTable table, ByteBuf frame, Node node);
     }
 
@@ -98,7 +101,7 @@ public final class FleetLoop {
             Sentinels sentinels,
             FleetState state,
             ConnectionPolicy policy,
-            boolean controlLoop) {
+            boolean isControlLoop) {
         this.policy = policy;
         this.environment = environment;
         this.loop = loop;
@@ -106,18 +109,18 @@ public final class FleetLoop {
         this.sentinels = sentinels;
         this.state = state;
         NodeObserver health =
-                state.observer(controlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
+                state.observer(isControlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
         this.observer = policy.observer(this, health);
         this.table = state.table();
     }
 
-    /** Returns the current table, first {@linkplain #catchUp adopting} it if it is new. Call this once per command. */
+    /** Returns the current table, first {@linkplain #adoptLatestTable adopting} it if it is new. Call this once per command. */
     public RoutingTable table() {
-        catchUp();
+        adoptLatestTable();
         return table;
     }
 
-    /** Returns the table that this loop has adopted last, without catching up. No watcher runs. */
+    /** Returns the table that this loop adopted last, without checking for a newer one or notifying watchers. */
     public RoutingTable adoptedTable() {
         return table;
     }
@@ -147,7 +150,7 @@ public final class FleetLoop {
     }
 
     /** Adopts the published table if it has changed, and notifies the watchers. */
-    void catchUp() {
+    void adoptLatestTable() {
         RoutingTable latest = state.table();
         if (latest != table) {
             boolean newTopology = latest.version() != table.version();
@@ -174,13 +177,13 @@ public final class FleetLoop {
             if (!shared.containsKey(Endpoint.of(connection.node()))) {
                 connection.close();
             } else if (connection.isDown()) {
-                // The new topology version may now pass the node's fence.
+                // The new version may satisfy the node's fence (the minimum topology version that it accepts).
                 CompletableFuture<?> unused = connection.connectNow();
             } else {
-                connection.rename();
+                connection.announceVersion();
             }
         }
-        pool.rename();
+        pool.announceVersion();
     }
 
     /** Disconnects the matching connections to a node. Shared connections reconnect. */
@@ -229,9 +232,9 @@ public final class FleetLoop {
     }
 
     /**
-     * Returns the topology version for a connection's client name, which promises that no further command is routed
-     * with an older table. This is the version that this loop has adopted, or for a joining node, the first pending
-     * version that uses it.
+     * Returns the topology version to report in a connection's client name. Reporting it guarantees that no further
+     * command is routed with an older table. The result is the version that this loop has adopted or, for a joining
+     * node, the first pending version that uses the node.
      */
     private long versionFor(Node node) {
         if (!pendingTables.isEmpty() && !table.uses(node)) {
@@ -251,7 +254,7 @@ public final class FleetLoop {
                 connectionTo(node).kill(broken);
             }
         });
-        exclusive.removeIf(connection -> connection.isClosed() && connection.pending() == 0);
+        exclusive.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
         exclusive.add(created);
         return created;
     }
@@ -275,7 +278,7 @@ public final class FleetLoop {
         return shared.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Returns the problems of a node's Sentinels. Thread-safe. */
+    /** Returns the status of a node's Sentinels. Thread-safe. */
     public SentinelStatus sentinelStatus(Node node) {
         return sentinels.status(node);
     }
@@ -295,7 +298,7 @@ public final class FleetLoop {
         return loop.ticker().nanoTime();
     }
 
-    /** Runs a task in this loop after a delay, and logs what it throws. */
+    /** Runs a task in this loop after a delay, and logs any exception that it throws. */
     public void schedule(long delayNanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
@@ -319,8 +322,8 @@ public final class FleetLoop {
     }
 
     /** Returns this loop's write batcher. */
-    public WriteBatcher flush() {
-        return dialer.flush();
+    public WriteBatcher writeBatcher() {
+        return dialer.writeBatcher();
     }
 
     /** Registers a watcher, which is notified in this loop before any command uses a new table. Thread-safe. */

@@ -67,7 +67,10 @@ final class FleetState {
                 node, options.checks(), options.policy() == FailurePolicy.REROUTE, this::onNodeStateChanged);
     }
 
-    /** Makes commands fail instead of waiting for the hold of this version. */
+    /**
+     * Marks this version's hold (the pause of commands on moving keys) as overdue, so that those commands fail instead
+     * of waiting.
+     */
     synchronized void markHoldOverdue(long version) {
         if (table.version() == version) {
             table = table.asOverdue();
@@ -91,7 +94,8 @@ final class FleetState {
             if (!Endpoint.of(node).isIn(before)) {
                 healthById.put(node.id(), newHealth(node));
                 if (next.isCluster()) {
-                    reachability.remove(MovingKeys.server(node)); // may be left over from when it was last a primary
+                    reachability.remove(MovingKeys.server(
+                            node)); // discard state from an earlier period in which this server was a primary
                 }
             }
         }
@@ -127,7 +131,9 @@ final class FleetState {
                 }
             });
         }
-        table = next.membership() == null ? next.with(ejected, recovering) : next.with(reachability.nextSnapshot());
+        table = next.membership() == null
+                ? next.withNodeHealth(ejected, recovering)
+                : next.withReachability(reachability.nextSnapshot());
     }
 
     private void startFailoverWait() {
@@ -205,14 +211,14 @@ final class FleetState {
     /**
      * Returns the connection observer for an event loop.
      *
-     * @param controlLoop whether this loop's failures are counted; counting in every loop would multiply each failure
+     * @param isControlLoop whether this loop's failures are counted; counting in every loop would multiply each failure
      * @param onConnected called for each connection that becomes ready
      */
-    NodeObserver observer(boolean controlLoop, Consumer<Node> onConnected) {
+    NodeObserver observer(boolean isControlLoop, Consumer<Node> onConnected) {
         return new NodeObserver() {
             @Override
             public void onConnected(Node node) {
-                if (controlLoop) {
+                if (isControlLoop) {
                     updateHealth(node, NodeHealth::onConnected);
                 }
                 updateReachability(tracker -> tracker.onConnected(MovingKeys.server(node), this));
@@ -234,15 +240,15 @@ final class FleetState {
                 onUnreachable(MovingKeys.server(node), this, reason);
                 updateHealth(
                         node,
-                        controlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));
-                reportJoiner(node, reason);
+                        isControlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));
+                reportUnreachableJoiner(node, reason);
             }
         };
     }
 
-    private synchronized void reportJoiner(Node node, String reason) {
-        boolean joins = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
-        if (joins && !reason.equals(reportedJoiners.put(node.id(), reason))) {
+    private synchronized void reportUnreachableJoiner(Node node, String reason) {
+        boolean isJoining = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
+        if (isJoining && !reason.equals(reportedJoiners.put(node.id(), reason))) {
             options.events().forEach(events -> events.onUnreachableJoiner(node, reason));
         }
     }

@@ -67,11 +67,11 @@ final class HoldWatchdog implements TableWatcher {
             return;
         }
         watchedVersion = table.version();
-        Revision held = table.revision();
+        Revision holdRevision = table.revision();
         loop.schedule(timeLeft(table).toNanos(), () -> {
-            if (isStillCurrent(held)) {
-                loop.schedule(gracePeriod.toNanos(), () -> onOverdue.accept(held.version()));
-                abortMove(held, true);
+            if (isStillCurrent(holdRevision)) {
+                loop.schedule(gracePeriod.toNanos(), () -> onOverdue.accept(holdRevision.version()));
+                abortMove(holdRevision, true);
             }
         });
     }
@@ -86,38 +86,40 @@ final class HoldWatchdog implements TableWatcher {
         return left.compareTo(max) > 0 ? max : left;
     }
 
-    private boolean isStillCurrent(Revision held) {
-        return !loop.isClosed() && loop.table().version() == held.version();
+    private boolean isStillCurrent(Revision holdRevision) {
+        return !loop.isClosed() && loop.table().version() == holdRevision.version();
     }
 
-    private void abortMove(Revision held, boolean firstTry) {
-        if (!isStillCurrent(held)) {
+    private void abortMove(Revision holdRevision, boolean firstTry) {
+        if (!isStillCurrent(holdRevision)) {
             return;
         }
         CompletionStage<?> unused = source.propose(
-                        held.version(), held.then(held.topology()), "router: the hold is past its deadline")
+                        holdRevision.version(),
+                        holdRevision.then(holdRevision.topology()),
+                        "router: the hold is past its deadline")
                 .whenComplete((published, error) -> {
                     if (error == null) {
                         LOG.warn(
                                 "the hold of version {} passed its deadline, so this router ended the move: all keys"
                                         + " stay where they were; check the mover and the clocks, then move again",
-                                held.version());
-                    } else if (source.current().version() == held.version()) {
-                        onAbortFailed(held, error, firstTry);
+                                holdRevision.version());
+                    } else if (source.current().version() == holdRevision.version()) {
+                        onAbortFailed(holdRevision, error, firstTry);
                     }
                 });
     }
 
-    private void onAbortFailed(Revision held, Throwable error, boolean firstTry) {
+    private void onAbortFailed(Revision holdRevision, Throwable error, boolean firstTry) {
         if (firstTry) {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             LOG.error(
                     "the hold of version {} passed its deadline, and this router cannot end it ({}): commands on moving"
                             + " keys will fail; run clockwise move --cancel, or let routers write to {}",
-                    held.version(),
+                    holdRevision.version(),
                     cause == null ? error : cause.getMessage(),
                     source.name());
         }
-        loop.schedule(RETRY_DELAY.toNanos(), () -> abortMove(held, false));
+        loop.schedule(RETRY_DELAY.toNanos(), () -> abortMove(holdRevision, false));
     }
 }

@@ -9,11 +9,11 @@ import dev.clockwise.topology.document.Member;
  * @param node the node
  * @param member the node's entry in the replication section of the topology document
  * @param server the {@linkplain MovingKeys#server server address}
- * @param current false if the server is only in the topology after the move
+ * @param inCurrentTopology false if the server is only in the topology after the move
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record Holder(Node node, Member member, String server, boolean current) {
+public record Holder(Node node, Member member, String server, boolean inCurrentTopology) {
 
     /** Returns whether new writes are replicated to this server. */
     public boolean receivesWrites() {
@@ -22,7 +22,7 @@ public record Holder(Node node, Member member, String server, boolean current) {
 
     /** Returns whether this server has all acknowledged writes and may serve keys. */
     public boolean isInSync() {
-        return current && member.isInSync();
+        return inCurrentTopology && member.isInSync();
     }
 
     @Override

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of one version of a replicated topology, with their sync state and their reachability from this router.
- * {@link ReplicaSet} resolves a key against it. Immutable and thread-safe.
+ * Each server is represented by a {@link Holder}. {@link ReplicaSet} selects the servers for one key. Immutable and
+ * thread-safe.
  *
  * @hidden internal
  */
@@ -24,72 +25,75 @@ import org.jspecify.annotations.Nullable;
 public final class Membership {
 
     final Placement placement;
-    final @Nullable Placement next;
+    final @Nullable Placement nextPlacement;
     final Map<String, Holder> byId;
     final Map<String, Holder> byNextId;
     final int replicas;
     final int nextReplicas;
 
     private final Revision revision;
-    private final Replication section;
+    private final Replication replicationState;
     private final Map<String, Holder> byServer;
     private final ReachabilitySnapshot reachability;
-    private final long hintsSince;
+    private final long hintsSinceVersion;
     private final int maxCopiesOutOfSync;
     private final boolean healthy;
 
-    private Membership(Revision revision, Placement placement, @Nullable Placement next) {
+    private Membership(Revision revision, Placement placement, @Nullable Placement nextPlacement) {
         this.revision = revision;
-        this.section = revision.replication().orElseThrow();
+        this.replicationState = revision.replication().orElseThrow();
         this.placement = placement;
-        this.next = next;
+        this.nextPlacement = nextPlacement;
         this.replicas = revision.storedReplicas();
         this.nextReplicas = revision.nextStoredReplicas();
         this.byServer = new LinkedHashMap<>();
-        this.byId = index(section.members(), placement.topology(), true);
-        this.byNextId = next == null ? Map.of() : index(section.next(), next.topology(), false);
+        this.byId = index(replicationState.members(), placement.topology(), true);
+        this.byNextId =
+                nextPlacement == null ? Map.of() : index(replicationState.next(), nextPlacement.topology(), false);
         this.reachability = ReachabilitySnapshot.ALL_REACHABLE;
-        this.hintsSince = section.members().stream()
+        this.hintsSinceVersion = replicationState.members().stream()
                 .filter(member -> member.missing() == Member.Missing.HINTED)
                 .mapToLong(Member::since)
                 .findFirst()
                 .orElse(0);
-        this.healthy = section.notInSync().isEmpty() && section.outages().isEmpty();
-        this.maxCopiesOutOfSync = section.maxCopiesOn(revision.topology(), section.notInSync());
+        this.healthy = replicationState.notInSync().isEmpty()
+                && replicationState.outages().isEmpty();
+        this.maxCopiesOutOfSync = replicationState.maxCopiesOn(revision.topology(), replicationState.notInSync());
     }
 
     private Membership(Membership original, ReachabilitySnapshot reachability) {
         this.revision = original.revision;
-        this.section = original.section;
+        this.replicationState = original.replicationState;
         this.placement = original.placement;
-        this.next = original.next;
+        this.nextPlacement = original.nextPlacement;
         this.replicas = original.replicas;
         this.nextReplicas = original.nextReplicas;
         this.byServer = original.byServer;
         this.byId = original.byId;
         this.byNextId = original.byNextId;
         this.reachability = reachability;
-        this.hintsSince = original.hintsSince;
+        this.hintsSinceVersion = original.hintsSinceVersion;
         this.maxCopiesOutOfSync = original.maxCopiesOutOfSync;
         this.healthy = !isBehind()
-                && section.notInSync().isEmpty()
-                && section.outages().isEmpty()
+                && replicationState.notInSync().isEmpty()
+                && replicationState.outages().isEmpty()
                 && holders().stream().allMatch(this::isReachable);
     }
 
-    private Map<String, Holder> index(List<Member> members, Topology topology, boolean current) {
+    private Map<String, Holder> index(List<Member> members, Topology topology, boolean inCurrentTopology) {
         Map<String, Holder> holders = new HashMap<>();
         for (Member member : members) {
             Node node = topology.node(member.id()).orElseThrow();
             String server = MovingKeys.server(node);
             Holder known = byServer.get(server);
-            if (known != null && (current || holders.containsValue(known))) {
+            if (known != null && (inCurrentTopology || holders.containsValue(known))) {
                 throw new IllegalArgumentException(
-                        "nodes " + known.node().quotedId() + " and " + node.quotedId() + " have one address, " + server
-                                + ", and replicas need distinct servers: give each node its own");
+                        "nodes " + known.node().quotedId() + " and " + node.quotedId() + " have the same address, "
+                                + server + ", and replicas need distinct servers: use a separate server for each node");
             }
             holders.put(
-                    member.id(), byServer.computeIfAbsent(server, none -> new Holder(node, member, server, current)));
+                    member.id(),
+                    byServer.computeIfAbsent(server, none -> new Holder(node, member, server, inCurrentTopology)));
         }
         return holders;
     }
@@ -105,17 +109,17 @@ public final class Membership {
         return of(revision, placement, revision.next().map(placement::changedTo).orElse(null));
     }
 
-    static Membership of(Revision revision, Placement placement, @Nullable Placement next) {
+    static Membership of(Revision revision, Placement placement, @Nullable Placement nextPlacement) {
         revision.requireReplicationFits();
-        return new Membership(revision, placement, next);
+        return new Membership(revision, placement, nextPlacement);
     }
 
     /** Returns a copy with another version. */
     public Membership withVersion(long other) {
-        return new Membership(revision.withVersion(other), placement, next);
+        return new Membership(revision.withVersion(other), placement, nextPlacement);
     }
 
-    Membership with(ReachabilitySnapshot other) {
+    Membership withReachability(ReachabilitySnapshot other) {
         return new Membership(this, other);
     }
 
@@ -128,8 +132,8 @@ public final class Membership {
     }
 
     /** Returns the replication section of the topology document. */
-    public Replication section() {
-        return section;
+    public Replication replicationState() {
+        return replicationState;
     }
 
     /** Returns the current servers ordered by id, followed by those that the move adds. */
@@ -146,8 +150,8 @@ public final class Membership {
      * Returns the version since which primaries have recorded hints (keys that an out-of-sync node missed), or 0 if
      * hints are not in use.
      */
-    public long hintsSince() {
-        return hintsSince;
+    public long hintsSinceVersion() {
+        return hintsSinceVersion;
     }
 
     /** Returns whether all nodes are in sync and reachable, in which case each key's owner is its primary. */
@@ -155,22 +159,22 @@ public final class Membership {
         return healthy;
     }
 
-    /** Returns a lower bound on the in-sync copies of any key that has one. */
+    /** Returns a lower bound on the number of in-sync copies per key, ignoring keys that have no in-sync copy. */
     public int minCopiesInSync() {
-        return Math.max(1, section.tolerated() + 1 - maxCopiesOutOfSync);
+        return Math.max(1, replicationState.tolerated() + 1 - maxCopiesOutOfSync);
     }
 
     /** Returns whether some keys may have no in-sync copy. */
     public boolean mayLackCopies() {
-        return !section.outages().isEmpty() || isInLegacyRecovery();
+        return !replicationState.outages().isEmpty() || isInLegacyRecovery();
     }
 
     /**
      * Returns whether an unfinished {@code recover} of release 1.0 has accepted data loss. That release did not record
-     * outages.
+     * outages (failovers that may have left some keys without an in-sync copy).
      */
     public boolean isInLegacyRecovery() {
-        return section.outages().isEmpty() && maxCopiesOutOfSync > section.tolerated();
+        return replicationState.outages().isEmpty() && maxCopiesOutOfSync > replicationState.tolerated();
     }
 
     /** Returns the servers that this router cannot connect to, sorted. */
@@ -202,14 +206,14 @@ public final class Membership {
     }
 
     /** Returns the reachable in-sync nodes, or all in-sync nodes if the reachable ones may not cover every key. */
-    List<Node> serving() {
+    List<Node> servingNodes() {
         List<Holder> inSync = holders().stream().filter(Holder::isInSync).toList();
         List<Holder> reachable = inSync.stream().filter(this::isReachable).toList();
         List<Member> others = byId.values().stream()
                 .filter(holder -> !holder.isInSync() || !isReachable(holder))
                 .map(Holder::member)
                 .toList();
-        return (section.mayHoldAllCopies(revision.topology(), others) ? inSync : reachable)
+        return (replicationState.mayHoldAllCopies(revision.topology(), others) ? inSync : reachable)
                 .stream().map(Holder::node).toList();
     }
 }

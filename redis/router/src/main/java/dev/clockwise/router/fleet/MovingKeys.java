@@ -38,8 +38,8 @@ public final class MovingKeys {
         this.copiesAfter = copiesAfter;
         this.before = before;
         this.after = after;
-        this.serversBefore = servers(before.topology());
-        this.serversAfter = servers(after.topology());
+        this.serversBefore = serversByNodeId(before.topology());
+        this.serversAfter = serversByNodeId(after.topology());
     }
 
     /**
@@ -79,15 +79,15 @@ public final class MovingKeys {
 
     /** Returns the {@linkplain #server servers} that store a key before the move, starting with the owner. */
     public List<String> fromServers(byte[] key) {
-        return holders(before, copiesBefore, serversBefore, key);
+        return serversOf(before, copiesBefore, serversBefore, key);
     }
 
     /** Returns the servers that store a key after the move, starting with the owner. */
     public List<String> toServers(byte[] key) {
-        return holders(after, copiesAfter, serversAfter, key);
+        return serversOf(after, copiesAfter, serversAfter, key);
     }
 
-    private static List<String> holders(Placement placement, int copies, Map<String, String> servers, byte[] key) {
+    private static List<String> serversOf(Placement placement, int copies, Map<String, String> servers, byte[] key) {
         List<String> found = new ArrayList<>(copies);
         for (Node node : placement.owners(key, copies)) {
             found.add(servers.getOrDefault(node.id(), ""));
@@ -102,7 +102,7 @@ public final class MovingKeys {
                 : !toServer(key).equals(server) && fromServer(key).equals(server);
     }
 
-    private static Map<String, String> servers(Topology topology) {
+    private static Map<String, String> serversByNodeId(Topology topology) {
         Map<String, String> servers = new HashMap<>();
         topology.nodes().forEach(node -> servers.put(node.id(), server(node)));
         return servers;

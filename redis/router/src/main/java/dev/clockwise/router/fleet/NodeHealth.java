@@ -74,7 +74,10 @@ final class NodeHealth {
         }
     }
 
-    /** Records a successful connection, which marks the node up if health checks are disabled. */
+    /**
+     * Records a successful connection. If health checks are disabled, this is enough for the node to recover: it
+     * becomes UP, or RETURNING if it was down and needs readmission.
+     */
     void onConnected() {
         if (checks.period() == null) {
             onSuccess(checks.good());

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Combines the connection results of all event loops into a {@link ReachabilitySnapshot}. Not thread-safe. */
 final class ReachabilityTracker {
 
-    /** For each server, the event loops whose last connect has failed. */
+    /** For each server, the event loops whose last connection attempt failed. */
     private final Map<String, Set<Object>> failingLoops = new HashMap<>();
 
     private final Map<String, String> causes = new HashMap<>();
@@ -17,7 +17,7 @@ final class ReachabilityTracker {
     private boolean awaitingFailover;
     private long changes;
 
-    /** Returns whether the server was reachable before. */
+    /** Records a failed connection attempt. Returns true if the server has just become unreachable. */
     boolean onConnectFailed(String server, Object loop, String reason) {
         failingLoops.computeIfAbsent(server, none -> new HashSet<>()).add(loop);
         return causes.put(server, reason) == null;
@@ -29,7 +29,7 @@ final class ReachabilityTracker {
         return causes.get(server);
     }
 
-    /** Returns whether the server was unreachable, and no longer is. */
+    /** Records a successful connection. Returns true if the server has just become reachable from all event loops. */
     boolean onConnected(String server, Object loop) {
         Set<Object> loops = failingLoops.get(server);
         if (loops == null || !loops.remove(loop) || !loops.isEmpty()) {
@@ -44,7 +44,10 @@ final class ReachabilityTracker {
         causes.remove(server);
     }
 
-    /** Returns whether the version differs from the previous one. */
+    /**
+     * Records a topology version that a server has reported. Returns true if it differs from the previously recorded
+     * version.
+     */
     boolean onVersionSeen(long version) {
         boolean changed = version != newestSeenVersion;
         newestSeenVersion = version;

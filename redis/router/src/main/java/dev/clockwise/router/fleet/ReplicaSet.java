@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers that hold one key: its preference list, followed by any holders that a move adds. An instance is reused
- * for successive keys, and allocates nothing unless there is an outage. Not thread-safe.
+ * The holders of one key, that is, the servers that store a copy of it: the key's preference list, followed by any
+ * servers that a move adds. An instance is reused for successive keys. It allocates nothing except during an outage (a
+ * failover that may have left some keys without an in-sync copy). Not thread-safe.
  *
  * @hidden internal
  */
@@ -30,13 +31,13 @@ public final class ReplicaSet {
     private int currentCount;
 
     /** The index of the primary, or {@link #currentCount} if no holder is in sync. */
-    private int primary;
+    private int primaryIndex;
 
-    private int inSync;
+    private int inSyncCount;
 
     private @Nullable Outage outage;
 
-    /** Loads the key that is the first {@code length} bytes of an array. */
+    /** Loads the holders of the key in the first {@code length} bytes of an array, and returns this instance. */
     public ReplicaSet load(Membership membership, byte[] key, int length) {
 
         if (nodes.length != membership.replicas || nextNodes.length != membership.nextReplicas) {
@@ -45,29 +46,30 @@ public final class ReplicaSet {
             holders = new Holder[nodes.length + nextNodes.length];
         }
         currentCount = membership.placement.owners(key, 0, length, nodes);
-        primary = currentCount;
-        inSync = 0;
+        primaryIndex = currentCount;
+        inSyncCount = 0;
         for (int i = currentCount - 1; i >= 0; i--) {
             holders[i] = Objects.requireNonNull(membership.byId.get(nodes[i].id()));
             if (holders[i].isInSync()) {
-                primary = i;
-                inSync++;
+                primaryIndex = i;
+                inSyncCount++;
             }
         }
-        outage = membership.section().outages().isEmpty()
+        outage = membership.replicationState().outages().isEmpty()
                 ? null
                 : membership
-                        .section()
+                        .replicationState()
                         .outageOf(Arrays.stream(nodes, 0, currentCount)
                                 .map(Node::id)
                                 .toList())
                         .orElse(null);
         if (outage != null) {
-            primary = currentCount;
-            inSync = 0;
+            primaryIndex = currentCount;
+            inSyncCount = 0;
         }
         size = currentCount;
-        int nextCount = membership.next == null ? 0 : membership.next.owners(key, 0, length, nextNodes);
+        int nextCount =
+                membership.nextPlacement == null ? 0 : membership.nextPlacement.owners(key, 0, length, nextNodes);
         for (int i = 0; i < nextCount; i++) {
             Holder holder = Objects.requireNonNull(membership.byNextId.get(nextNodes[i].id()));
             if (indexOf(holder) < 0) {
@@ -77,7 +79,7 @@ public final class ReplicaSet {
         return this;
     }
 
-    /** Loads a key. */
+    /** Loads the holders of a key, and returns this instance. */
     public ReplicaSet load(Membership membership, byte[] key) {
         return load(membership, key, key.length);
     }
@@ -88,7 +90,7 @@ public final class ReplicaSet {
     }
 
     /** Returns the number of holders in the current topology. They come first. */
-    public int copies() {
+    public int copyCount() {
         return currentCount;
     }
 
@@ -108,12 +110,12 @@ public final class ReplicaSet {
 
     /** Returns the first in-sync holder, or null if the key has no in-sync copy. */
     public @Nullable Holder primary() {
-        return primary == currentCount ? null : holders[primary];
+        return primaryIndex == currentCount ? null : holders[primaryIndex];
     }
 
     /** Returns the number of in-sync copies, including the primary. */
-    public int inSync() {
-        return inSync;
+    public int inSyncCount() {
+        return inSyncCount;
     }
 
     /** Returns whether the holder at an index receives new writes but may lack the key's existing value. */
@@ -128,15 +130,15 @@ public final class ReplicaSet {
     }
 
     /**
-     * Returns the primary or, during an outage, a holder that was in sync last and has kept its data, preferring one
-     * that is rejoining. Returns null if there is none.
+     * Returns the primary. During an outage, returns one of the last in-sync holders that still has its data,
+     * preferably a rejoining one, or null if no such holder exists.
      */
     public @Nullable Holder completeCopy() {
-        Outage cause = outage;
-        return cause == null
+        Outage currentOutage = outage;
+        return currentOutage == null
                 ? primary()
                 : Arrays.stream(holders, 0, currentCount)
-                        .filter(holder -> cause.hasCompleteCopy(holder.member()))
+                        .filter(holder -> currentOutage.hasCompleteCopy(holder.member()))
                         .max(Comparator.comparing(Holder::receivesWrites))
                         .orElse(null);
     }
@@ -156,7 +158,10 @@ public final class ReplicaSet {
                 : outage.member(holder.member().id()).orElseThrow();
     }
 
-    /** Returns the node that serves a channel of this name: the first in-sync holder, or else the owner. */
+    /**
+     * Returns the holder that serves the Pub/Sub channel with the same name as the key: the first in-sync holder, or
+     * else the owner.
+     */
     public Holder channelHolder() {
         for (int i = 0; i < currentCount; i++) {
             if (holders[i].isInSync()) {
@@ -166,7 +171,10 @@ public final class ReplicaSet {
         return holders[0];
     }
 
-    /** Returns whether the primary must record the key as a hint for an out-of-sync holder. */
+    /**
+     * Returns whether the primary must record the key's name, so that it can be copied to an out-of-sync holder later
+     * (hinted handoff).
+     */
     public boolean needsHint() {
         for (int i = 0; i < currentCount; i++) {
             if (!holders[i].receivesWrites() && holders[i].member().missing() == Member.Missing.HINTED) {
@@ -178,7 +186,7 @@ public final class ReplicaSet {
 
     /** Returns whether a holder is about to replace the primary. */
     public boolean awaitsPromotion() {
-        for (int i = 0; i < primary; i++) {
+        for (int i = 0; i < primaryIndex; i++) {
             if (holders[i].member().state() == Member.State.PROMOTING) {
                 return true;
             }
@@ -196,12 +204,12 @@ public final class ReplicaSet {
         return null;
     }
 
-    /** Returns the first holder that is in sync and reachable, other than {@code avoided}; null if there is none. */
-    public @Nullable Holder reader(Membership membership, Node avoided) {
-        for (int i = primary; i < currentCount; i++) {
+    /** Returns the first holder other than {@code excluded} that is in sync and reachable, or null if there is none. */
+    public @Nullable Holder selectReadNode(Membership membership, Node excluded) {
+        for (int i = primaryIndex; i < currentCount; i++) {
             if (holders[i].isInSync()
                     && membership.isReachable(holders[i])
-                    && !holders[i].node().equals(avoided)) {
+                    && !holders[i].node().equals(excluded)) {
                 return holders[i];
             }
         }
@@ -209,13 +217,13 @@ public final class ReplicaSet {
     }
 
     /** Returns whether the key has had the same primary in every version since the given one. */
-    public boolean hasPrimarySince(long version) {
-        for (int i = 0; i <= primary && i < currentCount; i++) {
+    public boolean hasSamePrimarySince(long version) {
+        for (int i = 0; i <= primaryIndex && i < currentCount; i++) {
             if (holders[i].member().since() > version) {
                 return false;
             }
         }
-        return primary < currentCount;
+        return primaryIndex < currentCount;
     }
 
     /** Returns this thread's reusable instance. Its content is valid until the next {@code load}. */

@@ -26,10 +26,10 @@ public final class RoutingTable {
 
     private final Set<String> returning;
 
-    private final @Nullable MovingKeys moving;
+    private final @Nullable MovingKeys movingKeys;
     private final @Nullable Membership membership;
     private final List<Node> serving;
-    private final List<Node> activeNext;
+    private final List<Node> activeAfterMove;
     private final boolean holds;
     private final boolean overdue;
     private final @Nullable ClusterFeed cluster;
@@ -37,7 +37,7 @@ public final class RoutingTable {
     private RoutingTable(
             Revision revision,
             Placement placement,
-            @Nullable MovingKeys moving,
+            @Nullable MovingKeys movingKeys,
             @Nullable Membership membership,
             Set<String> ejected,
             Set<String> returning,
@@ -50,12 +50,13 @@ public final class RoutingTable {
         this.active = activeIn(topology);
         this.ejected = ejected;
         this.returning = returning;
-        this.moving = moving;
+        this.movingKeys = movingKeys;
         this.membership = membership;
         // A cluster primary can receive its first keys before the router sees its slots.
         List<Node> routable = isCluster() ? topology.nodes() : active;
-        this.serving = membership == null ? routable : membership.serving();
-        this.activeNext = moving == null ? routable : activeIn(moving.after().topology());
+        this.serving = membership == null ? routable : membership.servingNodes();
+        this.activeAfterMove =
+                movingKeys == null ? routable : activeIn(movingKeys.after().topology());
         this.holds = revision.deadline().isPresent();
         this.overdue = overdue;
     }
@@ -78,7 +79,7 @@ public final class RoutingTable {
     /** Returns the table for a newer revision, reusing placements that are already built. */
     RoutingTable advanceTo(Revision newer) {
         Placement newPlacement = placement;
-        MovingKeys keys = moving;
+        MovingKeys keys = movingKeys;
         if (!newer.topology().equals(topology)
                 || !newer.next().equals(revision.next())
                 || newer.nextStoredReplicas() != revision.nextStoredReplicas()) {
@@ -96,7 +97,9 @@ public final class RoutingTable {
 
     private Placement placementFor(Topology target) {
         Placement closest =
-                moving != null && equalsIgnoringEpoch(moving.after().topology(), target) ? moving.after() : placement;
+                movingKeys != null && equalsIgnoringEpoch(movingKeys.after().topology(), target)
+                        ? movingKeys.after()
+                        : placement;
         return closest.topology().equals(target) ? closest : closest.changedTo(target);
     }
 
@@ -105,12 +108,12 @@ public final class RoutingTable {
      * no new connections.
      */
     boolean isPreparedFor(Revision newer) {
-        if (moving == null) {
+        if (movingKeys == null) {
             return membership != null
                     && newer.next().isEmpty()
                     && newer.topology().equals(topology);
         }
-        Topology after = moving.after().topology();
+        Topology after = movingKeys.after().topology();
         return newer.next().isEmpty()
                 ? equalsIgnoringEpoch(after, newer.topology()) || equalsIgnoringEpoch(topology, newer.topology())
                 : equalsIgnoringEpoch(topology, newer.topology())
@@ -122,11 +125,11 @@ public final class RoutingTable {
     }
 
     /** Returns a copy with the given ejected and recovering nodes. */
-    RoutingTable with(Set<String> ejectedIds, Set<String> returningIds) {
+    RoutingTable withNodeHealth(Set<String> ejectedIds, Set<String> returningIds) {
         return new RoutingTable(
                 revision,
                 placement,
-                moving,
+                movingKeys,
                 membership,
                 Set.copyOf(ejectedIds),
                 Set.copyOf(returningIds),
@@ -135,12 +138,12 @@ public final class RoutingTable {
     }
 
     /** Returns a copy with the given reachability. */
-    RoutingTable with(ReachabilitySnapshot reachability) {
+    RoutingTable withReachability(ReachabilitySnapshot reachability) {
         return new RoutingTable(
                 revision,
                 placement,
-                moving,
-                membership == null ? null : membership.with(reachability),
+                movingKeys,
+                membership == null ? null : membership.withReachability(reachability),
                 ejected,
                 returning,
                 overdue,
@@ -167,14 +170,14 @@ public final class RoutingTable {
         return membership == null ? version() : version() ^ (membership.reachabilityChanges() << 40);
     }
 
-    /** Returns a copy in which the hold has timed out. */
+    /** Returns a copy in which the hold (the pause of commands on moving keys) has timed out. */
     RoutingTable asOverdue() {
-        return new RoutingTable(revision, placement, moving, membership, ejected, returning, true, cluster);
+        return new RoutingTable(revision, placement, movingKeys, membership, ejected, returning, true, cluster);
     }
 
     /** Returns the table as it will be after the cutover, or this table if no move is in progress. */
     public RoutingTable afterMove() {
-        return moving == null ? this : withoutMove(version(), moving.after(), cluster);
+        return movingKeys == null ? this : withoutMove(version(), movingKeys.after(), cluster);
     }
 
     /** Returns whether the nodes are the primaries of a Redis Cluster. */
@@ -194,7 +197,7 @@ public final class RoutingTable {
 
     /** Returns whether a move is in progress. */
     public boolean isMoving() {
-        return moving != null;
+        return movingKeys != null;
     }
 
     /** Returns whether the current move transfers this key to another server. */
@@ -204,7 +207,7 @@ public final class RoutingTable {
 
     /** Like {@link #moves(byte[])}, for the key in the first {@code length} bytes of an array. */
     public boolean moves(byte[] key, int length) {
-        return moving != null && moving.moves(key, length);
+        return movingKeys != null && movingKeys.moves(key, length);
     }
 
     /** Returns whether some commands must wait, either for the cutover or for a big key to be copied. */
@@ -217,7 +220,10 @@ public final class RoutingTable {
         return revision.state() == Revision.State.HOLDING;
     }
 
-    /** Returns whether the hold has timed out, so that commands fail instead of waiting. */
+    /**
+     * Returns whether the pause of commands on moving keys has timed out, so that those commands fail instead of
+     * waiting.
+     */
     public boolean isOverdue() {
         return overdue;
     }
@@ -225,12 +231,12 @@ public final class RoutingTable {
     /** Returns whether the topology contains this node id and address, now or after the move. */
     public boolean has(Endpoint endpoint) {
         return endpoint.isIn(topology)
-                || (moving != null && endpoint.isIn(moving.after().topology()));
+                || (movingKeys != null && endpoint.isIn(movingKeys.after().topology()));
     }
 
     /** Returns whether this node owns keys now or after the move. */
     public boolean uses(Node node) {
-        return isActive(node) || activeNext.stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
+        return isActive(node) || activeAfterMove.stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
     }
 
     /** Returns whether a node with this id and address currently owns keys. */
@@ -241,7 +247,7 @@ public final class RoutingTable {
 
     /** Returns the nodes that own no keys now but will after the move. */
     public List<Node> joining() {
-        return activeNext.stream().filter(node -> !isActive(node)).toList();
+        return activeAfterMove.stream().filter(node -> !isActive(node)).toList();
     }
 
     /** Returns the nodes that own keys now or after the move. */
@@ -254,7 +260,7 @@ public final class RoutingTable {
         return revision;
     }
 
-    /** Returns the revision's version, which is also used in fences and connection names. */
+    /** Returns the topology version of this table's revision. */
     public long version() {
         return revision.version();
     }

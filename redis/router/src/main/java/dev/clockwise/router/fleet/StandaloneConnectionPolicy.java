@@ -34,10 +34,11 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
     private final Map<String, String> runIds = new ConcurrentHashMap<>();
 
     /**
-     * Creates the policy of standalone servers.
+     * Creates the policy.
      *
-     * @param loops may be filled later, before any loop connects
-     * @param fencing creates a loop's fence check, which runs the given role check first
+     * @param loops the router's event loops; the collection may be filled later, but before any loop connects
+     * @param fencing creates a loop's handshake step, which runs the given role check and then checks the topology
+     *     version
      */
     StandaloneConnectionPolicy(
             Collection<FleetLoop> loops, BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing) {
@@ -46,7 +47,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
     }
 
     @Override
-    public Handshake.Step handshake(EventLoop loop) {
+    public Handshake.Step handshakeStep(EventLoop loop) {
         return fencing.apply(loop, this::verifyPrimary);
     }
 
@@ -64,7 +65,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                 .info("replication")
                 .thenAccept(info -> {
                     if (isReplica(info)) {
-                        handshake.refuse(REPLICA_REASON);
+                        handshake.reject(REPLICA_REASON);
                     }
                 })
                 .whenComplete((done, error) -> compareRunId(handshake));
@@ -94,9 +95,9 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
     /**
      * Checks the server's role over an established connection.
      *
-     * @param refusedWrite whether the server has replied READONLY, which identifies a replica if INFO is not permitted
+     * @param rejectedWrite whether the server has replied READONLY, which identifies a replica if INFO is not permitted
      */
-    private void checkRole(NodeConnection connection, boolean refusedWrite) {
+    private void checkRole(NodeConnection connection, boolean rejectedWrite) {
         Node node = connection.node();
         if (connection.isReady() && checksInFlight.add(Endpoint.of(node))) {
             String runId = connection.runId();
@@ -106,7 +107,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                         checksInFlight.remove(Endpoint.of(node));
                         if (error == null
                                 ? isReplica(info)
-                                : refusedWrite
+                                : rejectedWrite
                                         && NodeClient.CommandFailure.of(error).isErrorReply()) {
                             disconnect(
                                     node,

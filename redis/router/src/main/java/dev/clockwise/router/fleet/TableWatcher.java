@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 public interface TableWatcher {
 
     /**
-     * Prepares for an upcoming table, whose publication waits up to one second for the result. During a move, this is
-     * called only for the first table, so implementations must also prepare for {@link RoutingTable#afterMove}. A table
-     * that holds commands has already been published.
+     * Prepares for an upcoming table. Publication of the table waits up to one second for the result, except that a
+     * table which pauses commands is published before this call. During a move, this method is called only for the
+     * first table, so implementations must also prepare for {@link RoutingTable#afterMove}.
      */
     default CompletableFuture<Void> prepare(RoutingTable next) {
         return CompletableFuture.completedFuture(null);

@@ -44,6 +44,6 @@ public record CacheableRead(String command, Value.@Nullable Text field) {
     ByteBuf frame(byte[] key) {
         byte[] name = RespConversions.toArgument(command);
         byte[][] arguments = field == null ? new byte[][] {name, key} : new byte[][] {name, key, field.bytes()};
-        return RequestReader.request(ByteBufAllocator.DEFAULT, arguments).frame();
+        return RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments).frame();
     }
 }

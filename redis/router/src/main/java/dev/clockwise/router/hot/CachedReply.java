@@ -42,7 +42,7 @@ public final class CachedReply {
                 .array();
     }
 
-    /** Returns whether neither its lease nor its key has expired at this time. */
+    /** Returns whether the reply is still within both its lease (maximum age) and its key's time to live. */
     boolean isValidAt(long nowNanos) {
         return nowNanos - sentAtNanos < ttlNanos;
     }
@@ -52,7 +52,7 @@ public final class CachedReply {
     }
 
     /** Returns the encoded reply. The caller must release the buffer and must not modify it. */
-    public ByteBuf reply(RedisProtocol protocol) {
+    public ByteBuf toBuffer(RedisProtocol protocol) {
         return Unpooled.wrappedBuffer(protocol == RedisProtocol.RESP3 ? resp3 : resp2);
     }
 }

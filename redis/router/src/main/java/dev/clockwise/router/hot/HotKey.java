@@ -11,7 +11,10 @@ public final class HotKey {
     final byte[] key;
     final Map<CacheableRead, CachedReply> replies = new ConcurrentHashMap<>();
 
-    /** Null while the key is not tracked, in which case reads go to the node. */
+    /**
+     * The connection that receives invalidations for this key. Null while the key is not tracked, in which case reads
+     * go to the node.
+     */
     volatile @Nullable TrackingConnection tracker;
 
     /** When this router last acknowledged a write to the key. */
@@ -35,7 +38,9 @@ public final class HotKey {
         writtenAtNanos.accumulateAndGet(nowNanos, HotKey::later);
     }
 
-    /** Returns the time after which a reply must have been validated for a client to read its own writes. */
+    /**
+     * Returns the time after which a cached reply must have been validated, so that the client reads its own writes.
+     */
     long minReadNanos(long clientBarrierNanos) {
         return later(clientBarrierNanos, writtenAtNanos.get());
     }

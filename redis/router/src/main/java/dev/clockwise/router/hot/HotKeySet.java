@@ -45,12 +45,15 @@ public final class HotKeySet {
         return new HotKeySet(next, added);
     }
 
-    /** Hashes only the last bytes, where keys usually differ. */
+    /**
+     * Returns the first table slot to probe for a key. Only the last bytes are hashed, because that is where keys
+     * usually differ.
+     */
     private static int slot(ByteBuf bytes, int start, int length) {
-        long end = length >= Long.BYTES
+        long suffix = length >= Long.BYTES
                 ? bytes.getLong(start + length - Long.BYTES)
                 : length == 0 ? 0 : bytes.getByte(start + length - 1);
-        return (int) (((end + length) * 0x9E3779B97F4A7C15L) >>> 40) % SLOTS;
+        return (int) (((suffix + length) * 0x9E3779B97F4A7C15L) >>> 40) % SLOTS;
     }
 
     /** Returns the entry for the key in a buffer range, or null if the key is not hot. */

@@ -101,19 +101,19 @@ public final class NearCache implements TableWatcher {
     }
 
     /**
-     * Returns the cached reply if it was validated within the lease, after the client's barrier and after the key's
-     * last write; otherwise null.
+     * Returns the cached reply, or null if it is missing or may be stale. The reply must have been validated within the
+     * lease (its maximum age), after {@code clientBarrierNanos}, and after the key's last write.
      */
     public @Nullable CachedReply find(HotKey key, CacheableRead query, long clientBarrierNanos, long nowNanos) {
         TrackingConnection tracker = key.tracker;
         if (tracker == null) {
             return null;
         }
-        long confirmedAt = tracker.validatedAtNanos;
+        long validatedAtNanos = tracker.validatedAtNanos;
         CachedReply reply = key.replies.get(query);
         boolean valid = reply != null
-                && confirmedAt - key.minReadNanos(clientBarrierNanos) > 0
-                && nowNanos - confirmedAt < leaseNanos
+                && validatedAtNanos - key.minReadNanos(clientBarrierNanos) > 0
+                && nowNanos - validatedAtNanos < leaseNanos
                 && reply.isValidAt(nowNanos);
         if (valid) {
             meter.hits.increment();
@@ -138,8 +138,11 @@ public final class NearCache implements TableWatcher {
         });
     }
 
-    /** Returns whether a filled reply is still fresh enough for the read that waited for it. */
-    public boolean accepts(CachedReply filled, long nowNanos) {
+    /**
+     * Returns whether a newly fetched reply is still fresh enough for the read that waited for it, and if so counts a
+     * cache hit.
+     */
+    public boolean tryUseFill(CachedReply filled, long nowNanos) {
         boolean valid = filled.isValidAt(nowNanos);
         if (valid) {
             meter.hits.increment();
@@ -160,7 +163,7 @@ public final class NearCache implements TableWatcher {
             loop.table(); // adopts a new table, if there is one
             loop.schedule(leaseNanos / HEARTBEATS_PER_LEASE, this::heartbeat);
         }
-        Map<TrackingConnection, List<HotKey>> tracked = attach();
+        Map<TrackingConnection, List<HotKey>> tracked = attachTrackers();
         for (TrackingConnection tracker : List.copyOf(trackers.values())) {
             List<HotKey> trackedKeys = tracked.get(tracker);
             if (trackedKeys == null) {
@@ -172,7 +175,7 @@ public final class NearCache implements TableWatcher {
     }
 
     /** Assigns each key to its node's tracker once the tracker is ready, and returns the keys by tracker. */
-    private Map<TrackingConnection, List<HotKey>> attach() {
+    private Map<TrackingConnection, List<HotKey>> attachTrackers() {
         Map<TrackingConnection, List<HotKey>> tracked = new HashMap<>();
         long nowNanos = loop.nanoTime();
         for (HotKey key : loop.isClosed() ? List.<HotKey>of() : keys.all()) {
@@ -196,23 +199,23 @@ public final class NearCache implements TableWatcher {
     }
 
     void onTrackerReady() {
-        attach();
+        attachTrackers();
     }
 
-    void onTrackerLost(TrackingConnection tracker, @Nullable String refusal) {
+    void onTrackerLost(TrackingConnection tracker, @Nullable String errorReply) {
         long nowNanos = loop.nanoTime();
         Retry last = retries.get(tracker.node.id());
         // The wait doubles while trackers fail within a few leases.
         long previousWaitNanos =
                 last == null || nowNanos - last.atNanos() > BACKOFF_RESET_LEASES * leaseNanos ? 0 : last.waitNanos();
-        boolean refused = refusal != null && !refusal.startsWith("BUSY ");
-        long waitNanos = refused ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * previousWaitNanos));
+        boolean rejected = errorReply != null && !errorReply.startsWith("BUSY ");
+        long waitNanos = rejected ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * previousWaitNanos));
         if (waitNanos == BYPASS_NANOS && previousWaitNanos < BYPASS_NANOS) {
             LOG.warn(
                     "the near cache cannot track keys at node {}, so their reads go to the node: {}",
                     tracker.node.quotedId(),
-                    refused
-                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.sanitize(String.valueOf(refusal))
+                    rejected
+                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.sanitize(String.valueOf(errorReply))
                                     + ")"
                             : "it does not answer within half a lease; raise the lease");
         }

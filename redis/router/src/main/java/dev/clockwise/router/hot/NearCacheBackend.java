@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Puts the near cache in front of any backend. Not thread-safe. */
-record NearCacheBackend(Backend delegate, NearCacheReader reads) implements Backend {
+record NearCacheBackend(Backend delegate, NearCacheReader reader) implements Backend {
 
     @Override
     public boolean tryExecute(Command command) {
-        if (reads.answerOrRecord(command, planner())) {
+        if (reader.tryServeFromCache(command, planner())) {
             command.request().release();
             return true;
         }
@@ -31,7 +31,7 @@ record NearCacheBackend(Backend delegate, NearCacheReader reads) implements Back
 
     @Override
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
-        reads.recordTransaction(exec, parts);
+        reader.recordTransaction(exec, parts);
         delegate.sendTransaction(exec, parts);
     }
 
@@ -51,8 +51,8 @@ record NearCacheBackend(Backend delegate, NearCacheReader reads) implements Back
     }
 
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode treatment) {
-        return delegate.requiresEmptyPipeline(treatment);
+    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
+        return delegate.requiresEmptyPipeline(routingMode);
     }
 
     @Override

@@ -27,7 +27,10 @@ public final class NearCacheMeter {
         return invalidations.sum();
     }
 
-    /** Returns how often a tracking connection was lost or was unresponsive for half a lease. */
+    /**
+     * Returns how often a tracking connection was lost, or was unresponsive for half of the lease (the maximum age of a
+     * cached reply).
+     */
     public long resets() {
         return resets.sum();
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves one event loop's reads of hot keys from the {@link NearCache}, with read-your-writes and monotonic reads per
  * client. Each client has a barrier: the time at which its last write, or its last uncached read of a hot key, was
- * answered. It only receives cached replies that were validated after that time. Confined to one event loop.
+ * answered. A client receives only cached replies that were validated after its barrier. Confined to one event loop.
  */
 public final class NearCacheReader {
 
@@ -32,7 +32,7 @@ public final class NearCacheReader {
         /** The sequence number of the last command that may have written, or that read a hot key from a node. */
         private long lastBypassSequence;
 
-        /** Whether the barrier must still be advanced when that command is answered. */
+        /** Whether the barrier must be advanced once the command at {@link #lastBypassSequence} is answered. */
         private boolean barrierPending;
 
         private long barrierNanos;
@@ -60,7 +60,7 @@ public final class NearCacheReader {
             // Postponed reads leave gaps in the sequence numbers, so only an empty queue proves that all earlier
             // commands are answered.
             if (client.session().inFlight() == 0) {
-                onAnsweredUpTo(client.lastCommand());
+                onAnsweredUpTo(client.lastCommandSequence());
             }
         }
 
@@ -97,22 +97,25 @@ public final class NearCacheReader {
      *
      * @throws HeldException if the command must wait for a fill, or for the client's earlier replies
      */
-    boolean answerOrRecord(Command command, RoutePlanner planner) {
+    boolean tryServeFromCache(Command command, RoutePlanner planner) {
         HotKeySet keys = cache.keys();
         ClientState state = command.client().attachment(ClientState.class, newClientState);
-        if (command.treatment() == RoutingMode.LOCAL || (keys.isEmpty() && state.awaitingFill == null)) {
+        if (command.routingMode() == RoutingMode.LOCAL || (keys.isEmpty() && state.awaitingFill == null)) {
             return false;
         }
         CommandSpec spec = command.spec();
         Request request = command.request();
-        if (command.treatment() == RoutingMode.KEYED && spec.kind() == CommandKind.READ && spec.onlyKey() > 0) {
-            HotKey key = keys.find(request.frame(), request.start(spec.onlyKey()), request.length(spec.onlyKey()));
+        if (command.routingMode() == RoutingMode.KEYED
+                && spec.kind() == CommandKind.READ
+                && spec.singleKeyIndex() > 0) {
+            HotKey key = keys.find(
+                    request.frame(), request.start(spec.singleKeyIndex()), request.length(spec.singleKeyIndex()));
             if (key == null && state.awaitingFill != command) {
                 return false;
             }
             CachedReply reply = lookUp(command, planner, keys, key, state);
             if (reply != null) {
-                command.pending().complete(reply.reply(command.session().protocol()));
+                command.pending().complete(reply.toBuffer(command.session().protocol()));
                 return true;
             }
         } else if (spec.kind() != CommandKind.READ) {
@@ -134,11 +137,11 @@ public final class NearCacheReader {
         if (key == null
                 || !cache.tracks(key, table)
                 || !CacheableRead.isCacheable(command.spec())
-                || planner.needsConfirmation(command.spec())
+                || planner.requiresReplication(command.spec())
                 || client.isWatching()
-                || command.sequence() != client.lastCommand()
+                || command.sequence() != client.lastCommandSequence()
                 || state.lastBypassSequence >= command.sequence()
-                || client.lastWrite() > lastAnswered) {
+                || client.lastWriteSequence() > lastAnswered) {
             return null;
         }
         if (state.seenAdditions != keys.additions()) {
@@ -149,9 +152,9 @@ public final class NearCacheReader {
             throw new HeldException();
         }
         state.onAnsweredUpTo(lastAnswered);
-        long now = loop.nanoTime();
+        long nowNanos = loop.nanoTime();
         CacheableRead query = CacheableRead.of(command.spec(), command.request());
-        CachedReply cached = cache.find(key, query, state.barrierNanos, now);
+        CachedReply cached = cache.find(key, query, state.barrierNanos, nowNanos);
         if (cached != null) {
             return cached;
         }
@@ -178,14 +181,14 @@ public final class NearCacheReader {
         CachedReply reply = state.reply;
         state.awaitingFill = null;
         state.reply = null;
-        return tracked && reply != null && cache.accepts(reply, loop.nanoTime()) ? reply : null;
+        return tracked && reply != null && cache.tryUseFill(reply, loop.nanoTime()) ? reply : null;
     }
 
     private void recordWrite(Command command, RoutePlanner planner, HotKeySet keys) {
         List<HotKey> written = new ArrayList<>(0);
-        if (command.treatment() == RoutingMode.EVERY && command.spec().kind() == CommandKind.DELETE) {
+        if (command.routingMode() == RoutingMode.EVERY && command.spec().kind() == CommandKind.DELETE) {
             written.addAll(keys.all());
-        } else if (command.treatment() != RoutingMode.TRANSACTION
+        } else if (command.routingMode() != RoutingMode.TRANSACTION
                 && command.spec().kind() != CommandKind.KEYLESS) {
             collectHotKeys(planner.knownKeysOf(command.spec(), command.request()), keys, written);
         }
@@ -206,18 +209,21 @@ public final class NearCacheReader {
         invalidateBeforeReply(exec, written);
     }
 
-    /** Ensures that the other clients of this router see a write as soon as its own client does. */
+    /**
+     * Invalidates the written keys just before the reply is sent, so that this router's other clients see the write no
+     * later than the writer.
+     */
     private void invalidateBeforeReply(Command command, List<HotKey> written) {
         if (!written.isEmpty()) {
             command.pending().beforeWrite(() -> written.forEach(key -> key.onWrite(loop.nanoTime())));
         }
     }
 
-    private static void collectHotKeys(List<byte[]> names, HotKeySet keys, List<HotKey> into) {
+    private static void collectHotKeys(List<byte[]> names, HotKeySet keys, List<HotKey> result) {
         for (byte[] name : names) {
             HotKey key = keys.find(name);
             if (key != null) {
-                into.add(key);
+                result.add(key);
             }
         }
     }

@@ -35,7 +35,10 @@ public final class Sampler {
         }
     }
 
-    /** Records each key separately. Attributing a large multi-key command to one key would make that key look hot. */
+    /**
+     * Samples each key of a command separately. Attributing a large multi-key command to one key would make that key
+     * look hot.
+     */
     private void sample(RoutePlanner planner, CommandSpec spec, Request request) {
         countdown = MEAN_INTERVAL;
         if (samples == KeySamples.NONE) {
@@ -46,11 +49,11 @@ public final class Sampler {
         List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
         KeySamples.Access access = spec.kind() != CommandKind.READ
                 ? KeySamples.Access.WRITE
-                : CacheableRead.isCacheable(spec) && !planner.needsConfirmation(spec)
+                : CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
                         ? KeySamples.Access.CACHEABLE
                         : KeySamples.Access.READ;
         for (byte[] key : keys) {
-            Node node = planner.reader(key);
+            Node node = planner.selectReadNode(key);
             samples.add(key, access, node.isNone() ? RoutePlanner.ownerOf(planner.table(), key) : node, MEAN_INTERVAL);
         }
     }

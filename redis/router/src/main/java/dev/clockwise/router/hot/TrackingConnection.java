@@ -106,8 +106,8 @@ final class TrackingConnection implements PushListener {
     }
 
     /**
-     * Sends a heartbeat, five times per lease. TOUCH also keeps the node from evicting keys whose reads it no longer
-     * sees.
+     * Sends TOUCH as a heartbeat; called five times per lease (the maximum age of a cached reply). TOUCH also keeps the
+     * node from evicting keys whose reads are served from the cache.
      */
     void heartbeat(List<HotKey> keys) {
         if (pendingReplies > 0 && loop.nanoTime() - sentAtNanos >= cache.leaseNanos / 2) {
@@ -129,7 +129,7 @@ final class TrackingConnection implements PushListener {
                         Stream.of(RespConversions.toArgument("TOUCH")),
                         keys.stream().map(hotKey -> hotKey.key))
                 .toArray(byte[][]::new);
-        send(RequestReader.request(ByteBufAllocator.DEFAULT, arguments).frame(), reply -> {
+        send(RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments).frame(), reply -> {
             if (RedisProtocol.isError(reply)) {
                 fail(
                         Redirect.parse(reply) == null
@@ -185,7 +185,8 @@ final class TrackingConnection implements PushListener {
                 return;
             }
             long ttlNanos = millis.number() < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis.number());
-            // Tracking misses some changes, such as SWAPDB, and reports the expiry of a hash field late.
+            // Cap the lifetime at the lease, because tracking misses some changes, such as SWAPDB, and reports the
+            // expiry of a hash field late.
             CachedReply cachedReply = new CachedReply(reply, sentAtNanos, Math.min(ttlNanos, cache.leaseNanos));
             if (key.invalidationCount == invalidationCount && key.tracker == TrackingConnection.this) {
                 cache.store(key, fill.query(), cachedReply);
@@ -211,9 +212,7 @@ final class TrackingConnection implements PushListener {
                 frame,
                 reply -> {
                     if (pendingReplies == 1 && !RedisProtocol.isError(reply)) {
-                        validatedAtNanos =
-                                sentAtNanos; // set before waiting reads resume, so that the reads after them hit the
-                        // cache
+                        validatedAtNanos = sentAtNanos; // set first, so that resumed clients hit the cache
                     }
                     if (!closed) {
                         callback.accept(reply);
@@ -245,10 +244,10 @@ final class TrackingConnection implements PushListener {
         fail(null);
     }
 
-    /** Reports a failure. {@code refusal} is the node's error reply, or null if there was none. */
-    private void fail(@Nullable String refusal) {
+    /** Reports a failure. {@code errorReply} is the node's error, or null if the node sent none. */
+    private void fail(@Nullable String errorReply) {
         if (!closed) {
-            cache.onTrackerLost(this, refusal);
+            cache.onTrackerLost(this, errorReply);
         }
     }
 

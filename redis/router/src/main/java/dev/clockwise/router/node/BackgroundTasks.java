@@ -20,13 +20,13 @@ public final class BackgroundTasks {
 
     private BackgroundTasks() {}
 
-    /** Runs a task after each period, until the result is cancelled or the executor shuts down. */
+    /** Runs a task periodically, until the returned future is canceled or the executor shuts down. */
     public static Future<?> repeat(ScheduledExecutorService executor, Duration period, Runnable task) {
         return executor.scheduleWithFixedDelay(
                 () -> runGuarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Runs a task now, and logs what it throws. */
+    /** Runs a task immediately, and logs any exception that it throws. */
     public static void runGuarded(Runnable task) {
         try {
             task.run();

@@ -14,11 +14,11 @@ public record Backoff(Duration initial, Duration max) {
     private static final int MAX_DOUBLINGS = 20;
 
     /** Returns a backoff with the given initial and maximum delay. */
-    public static Backoff ofMillis(long initial, long max) {
-        return new Backoff(Duration.ofMillis(initial), Duration.ofMillis(max));
+    public static Backoff ofMillis(long initialMillis, long maxMillis) {
+        return new Backoff(Duration.ofMillis(initialMillis), Duration.ofMillis(maxMillis));
     }
 
-    /** Returns the delay after the given number of consecutive failures; zero if that is below 1. */
+    /** Returns the delay after the given number of consecutive failures, or zero if {@code failures} is below 1. */
     public Duration delay(int failures) {
         return Duration.ofNanos(delayNanos(failures));
     }

@@ -60,7 +60,7 @@ public abstract class Call {
     }
 
     /** Records the meter, start time and routing version when the call is queued. */
-    final void begin(NodeMeter nodeMeter, long nanoTime, long version) {
+    final void onQueued(NodeMeter nodeMeter, long nanoTime, long version) {
         meter = nodeMeter;
         startNanos = nanoTime;
         routingVersion = version;

@@ -26,7 +26,7 @@ public abstract class CallAttempt extends Call {
     }
 
     /** Returns the request frame, which is valid until the underlying call completes. */
-    public final ByteBuf bytes() {
+    public final ByteBuf requestFrame() {
         return call.frame();
     }
 
@@ -35,7 +35,7 @@ public abstract class CallAttempt extends Call {
     }
 
     /** Returns whether this attempt has completed. */
-    public final boolean hasEnded() {
+    public final boolean isCompleted() {
         return isDone();
     }
 

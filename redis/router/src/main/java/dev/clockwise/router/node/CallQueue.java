@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * states whether it may have been executed. The queue survives reconnects. Confined to one event loop.
  */
 final class CallQueue implements PendingCalls.Listener {
-    /** A node that keeps sending data is still disconnected once a reply is this many timeouts overdue. */
+    /**
+     * Number of reply timeouts by which a reply may be overdue before the node is disconnected, even if it is still
+     * sending data.
+     */
     private static final int STUCK_TIMEOUT_MULTIPLIER = 3;
 
     /** Queued bytes above which callers apply backpressure. */
@@ -23,7 +26,7 @@ final class CallQueue implements PendingCalls.Listener {
     private boolean down;
 
     /** Whether calls are waiting for a failover to finish. */
-    private boolean held;
+    private boolean paused;
 
     /** Whether the server may hold state for this connection, such as a WATCH. */
     private boolean stateful;
@@ -87,7 +90,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     /** Sets whether new calls fail immediately because the node is unreachable. */
-    void markDown(boolean down) {
+    void setDown(boolean down) {
         this.down = down;
     }
 
@@ -95,8 +98,8 @@ final class CallQueue implements PendingCalls.Listener {
         return down;
     }
 
-    void hold(boolean held) {
-        this.held = held;
+    void setPaused(boolean paused) {
+        this.paused = paused;
     }
 
     boolean isStateful() {
@@ -108,7 +111,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean isWritable() {
-        if (!serving || held || guard.isWaiting()) {
+        if (!serving || paused || guard.isWaiting()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES;
         }
         return link == null || link.isWritable();
@@ -133,18 +136,18 @@ final class CallQueue implements PendingCalls.Listener {
 
     /** Sends, fails or queues a call. Returns true if it was queued. */
     boolean add(Call call) {
-        long nowNanos = dialer.flush().nanoTime();
-        call.begin(meter, nowNanos, name.currentVersion());
+        long nowNanos = dialer.writeBatcher().nanoTime();
+        call.onQueued(meter, nowNanos, name.currentVersion());
         call.deadlineNanos = nowNanos + replyTimeoutNanos;
         if (closed || down) {
             call.fail(errors.notSent(cause));
         } else if (!reserveMemory(call)) {
             call.fail(errors.outOfMemory(call.size()));
-        } else if (serving && link != null && !held && !guard.mustWait()) {
+        } else if (serving && link != null && !paused && !guard.mustWait()) {
             send(link, call);
             stateful = true;
-        } else if (calls.waiting() >= dialer.options().waiting()) {
-            call.fail(errors.overloaded(calls.waiting()));
+        } else if (calls.waitingCount() >= dialer.options().waiting()) {
+            call.fail(errors.overloaded(calls.waitingCount()));
         } else {
             call.requiredNameVersion = pendingNameVersion;
             calls.addWaiting(call);
@@ -194,14 +197,14 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     /** Starts sending new calls immediately. */
-    void beginServing(boolean mayWrite) {
+    void startServing(boolean mayWrite) {
         serving = true;
         carriesWrites = mayWrite;
         cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("it was busy") : cause;
     }
 
     void sendWaiting(NodeLink channel) {
-        while (calls.waiting() > 0 && !held && !channel.isClosed()) {
+        while (calls.waitingCount() > 0 && !paused && !channel.isClosed()) {
             Call call = Objects.requireNonNull(calls.pollWaiting());
             if (call.isAbandoned()) {
                 call.fail(errors.notSent(cause));
@@ -222,14 +225,14 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     void renameIfDue() {
-        if (!closed && serving && link != null && calls.waiting() == 0 && name.isBelow(pendingNameVersion)) {
+        if (!closed && serving && link != null && calls.waitingCount() == 0 && name.isBelow(pendingNameVersion)) {
             sendAhead(link, name.renameCall(pendingNameVersion));
         }
     }
 
     /**
-     * Returns the oldest routing version among the waiting calls. The client name must not exceed it until they are
-     * sent.
+     * Returns the oldest routing version among the waiting calls. The version in the client name must not exceed it
+     * until those calls are sent.
      */
     long oldestRoutingVersion(RoutingVersions versions) {
         long current = name.currentVersion();

@@ -45,9 +45,9 @@ final class ConnectionKiller {
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture<?> unused = CompletableFuture.allOf(replies)
                 .whenCompleteAsync(
-                        (done, unanswered) -> {
-                            if (unanswered != null) {
-                                failures.add(fresh.isClosed() ? fresh.cause() : DisconnectReason.TIMEOUT);
+                        (done, cause) -> {
+                            if (cause != null) {
+                                failures.add(fresh.isClosed() ? fresh.disconnectReason() : DisconnectReason.TIMEOUT);
                             }
                             fresh.abort();
                             running.remove(inDoubt);
@@ -62,23 +62,23 @@ final class ConnectionKiller {
      * does not reply.
      */
     private static CompletableFuture<@Nullable DisconnectReason> ensureDead(NodeConnection control, ConnectionId id) {
-        return errorOf(control, killCommand(id)).<@Nullable DisconnectReason>thenCompose(refusal -> {
-            if (refusal.isEmpty() || refusal.startsWith("BUSY ")) {
+        return sendAndGetError(control, killCommand(id)).<@Nullable DisconnectReason>thenCompose(killError -> {
+            if (killError.isEmpty() || killError.startsWith("BUSY ")) {
                 return CompletableFuture.<@Nullable DisconnectReason>completedFuture(
-                        refusal.isEmpty() ? null : DisconnectReason.BUSY);
+                        killError.isEmpty() ? null : DisconnectReason.BUSY);
             }
             // CLIENT TRACKING reveals whether a connection exists, and needs no admin permission.
-            return errorOf(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
+            return sendAndGetError(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
                     .<@Nullable DisconnectReason>thenApply(error -> error.contains("does not exist")
                             ? null
                             : DisconnectReason.of("its connection " + id.id()
                                     + " may still deliver an old write, and CLIENT KILL answered "
-                                    + Failure.sanitize(refusal) + "; allow +client|kill"));
+                                    + Failure.sanitize(killError) + "; allow +client|kill"));
         });
     }
 
     /** Sends a command and returns its error, or an empty string on success. */
-    private static CompletableFuture<String> errorOf(NodeConnection connection, String... arguments) {
+    private static CompletableFuture<String> sendAndGetError(NodeConnection connection, String... arguments) {
         return NodeClient.over(connection)
                 .execute(List.of(arguments))
                 .thenApply(reply -> "")

@@ -12,15 +12,15 @@ import java.util.function.LongSupplier;
  * overtake a queued call. Confined to one event loop.
  */
 final class ConnectionName {
-    private static final long NONE = -1;
+    private static final long NO_VERSION = -1;
 
     private final String prefix;
     private final LongSupplier currentVersion;
     private final Runnable retryLater;
     ConnectionRole role = ConnectionRole.ROUTER;
-    private long sentVersion = NONE;
+    private long sentVersion = NO_VERSION;
     /** The version at which an interrupted handshake was last retried. */
-    private long lastRetryVersion = NONE;
+    private long lastRetryVersion = NO_VERSION;
 
     /** Creates a name. {@code retryLater} runs if the node answers a rename with BUSY. */
     ConnectionName(String prefix, LongSupplier currentVersion, Runnable retryLater) {
@@ -49,7 +49,7 @@ final class ConnectionName {
 
     /** Returns whether the name carries a version lower than the given one. */
     boolean isBelow(long version) {
-        return sentVersion != NONE && sentVersion < version;
+        return sentVersion != NO_VERSION && sentVersion < version;
     }
 
     /**
@@ -59,7 +59,7 @@ final class ConnectionName {
     boolean mayHaveBeenFenced() {
         long previous = lastRetryVersion;
         lastRetryVersion = currentVersion();
-        return sentVersion != NONE && previous < lastRetryVersion;
+        return sentVersion != NO_VERSION && previous < lastRetryVersion;
     }
 
     /** Returns the CLIENT SETNAME call for a new version. */

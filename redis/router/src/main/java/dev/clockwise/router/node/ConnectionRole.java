@@ -1,7 +1,8 @@
 package dev.clockwise.router.node;
 
 /**
- * The purpose of a node connection, which determines how it reacts to a fence above its topology version.
+ * The purpose of a node connection. The role determines what happens if the server's fence (its minimum topology
+ * version) is above the connection's version.
  *
  * @hidden internal
  */

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine behind a {@link NodeConnection}: it opens a channel, and replaces it after a failure or a failover. A new
- * channel passes the {@link Handshake}, then the {@link StaleWriteGuard}, and then carries the {@link CallQueue}. Used in
- * one event loop.
+ * The state machine behind a {@link NodeConnection}: it opens a channel, and replaces it after a failure or a failover.
+ * A new channel completes the {@link Handshake}, waits for the {@link StaleWriteGuard}, and then sends the calls in the
+ * {@link CallQueue}. Confined to one event loop.
  */
 final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListener {
 
@@ -75,7 +75,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         this.name = name;
         this.guard = new StaleWriteGuard(node, dialer, protocol, killer != null);
         // A shared connection is never evicted.
-        MemoryBudget.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
+        MemoryBudget.Account account = dialer.memory().openAccount(dialer.loop(), killer != null ? this::abort : null);
         this.queue = new CallQueue(errors, dialer, name, guard, account, this::closeIfDrained);
         this.calls = queue.calls();
         this.tracker = dialer.tracker(errors.address());
@@ -95,7 +95,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         return handshake;
     }
 
-    void listen(PushListener listener) {
+    void setPushListener(PushListener listener) {
         pushListener = listener;
     }
 
@@ -142,15 +142,15 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         state = State.CONNECTING;
         if (tracker != null) {
-            queue.hold(tracker.register(this, dialer.loop()));
+            queue.setPaused(tracker.register(this, dialer.loop()));
         }
         latestLink = dialer.dial(errors.address(), protocol, this, forClient);
     }
 
     @Override
-    public void setPaused(boolean held) {
-        queue.hold(held);
-        if (!held && state == State.READY && link != null) {
+    public void setPaused(boolean paused) {
+        queue.setPaused(paused);
+        if (!paused && state == State.READY && link != null) {
             serveWhenSafe(link);
         }
     }
@@ -189,7 +189,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     @Override
     public void onReply(NodeLink from, ByteBuf reply) {
-        boolean readOnly = RedisProtocol.isReadOnly(reply);
+        boolean readOnly = RedisProtocol.isReadOnlyError(reply);
         queue.onReply(from, reply);
         closeIfDrained();
         if (readOnly) {
@@ -215,12 +215,15 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         if (opened.isClosed()) {
             return;
         }
-        if (result instanceof Handshake.Refused refused) {
-            opened.fail(refused.cause());
+        if (result instanceof Handshake.Rejected rejected) {
+            opened.fail(rejected.cause());
         } else if (result instanceof Handshake.Outdated outdated) {
             failRoutedBefore(outdated.minVersion());
             if (!opened.isClosed()) {
-                replaceChannel(opened, queue.cause()); // a mover may be about to kill this channel for its old name
+                replaceChannel(
+                        opened,
+                        queue.cause()); // a mover may be about to kill this channel, because its client name has an
+                // old version
             }
         } else {
             guard.onHandshakeAccepted(completed);
@@ -254,7 +257,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.detach(reason);
         link = null;
         if (handshake != null) {
-            handshake.refuse(reason.text());
+            handshake.reject(reason.text());
             handshake = null;
         }
     }
@@ -268,7 +271,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         guard.killOthers(opened, call -> queue.sendAhead(opened, call), error -> {
             if (error == null || !guard.mustWait()) {
                 serveWhenSafe(opened);
-            } else if (isExclusive() || calls.unanswered() == 0) {
+            } else if (isExclusive() || calls.unansweredCount() == 0) {
                 opened.fail(error);
             } else {
                 // Keep the channel open for the outstanding replies.
@@ -282,9 +285,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private void serve(NodeLink opened) {
         if (state != State.READY) {
             state = State.READY;
-            queue.markDown(false);
+            queue.setDown(false);
             failures = 0;
-            queue.beginServing(name.role != ConnectionRole.OBSERVER && protocol != RedisProtocol.CONTROL);
+            queue.startServing(name.role != ConnectionRole.OBSERVER && protocol != RedisProtocol.CONTROL);
             if (!isExclusive()) {
                 queue.scheduleRename();
             }
@@ -310,10 +313,10 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             queue.close();
         }
         boolean wasReady = state == State.READY;
-        ConnectionId inDoubt = wasReady && calls.unanswered() > 0 && handshake != null ? handshake.id() : null;
+        ConnectionId inDoubt = wasReady && calls.unansweredCount() > 0 && handshake != null ? handshake.id() : null;
         detach(reason);
         state = queue.isClosed() ? State.CLOSED : wasReady ? State.IDLE : State.DOWN;
-        queue.markDown(state == State.DOWN);
+        queue.setDown(state == State.DOWN);
         if (inDoubt != null && killer != null) {
             killer.accept(inDoubt);
         }

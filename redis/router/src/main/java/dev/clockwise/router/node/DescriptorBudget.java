@@ -35,7 +35,10 @@ public final class DescriptorBudget {
         reservations.add(count);
     }
 
-    /** Reservations assume the worst case, so clients always get at least an eighth of the descriptors. */
+    /**
+     * Returns the number of descriptors available to clients. This is at least an eighth of the total, because
+     * reservations assume the worst case.
+     */
     private long clientLimit() {
         return Math.max(
                 free / 8,

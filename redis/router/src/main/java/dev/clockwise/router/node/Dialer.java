@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Dialer {
 
     private final EventLoop loop;
-    private final WriteBatcher flush;
+    private final WriteBatcher writeBatcher;
     private final Environment environment;
     private final NodeOptions options;
     private final NodeMeters meters = new NodeMeters();
@@ -50,17 +50,17 @@ public final class Dialer {
             Function<SentinelAddress, PrimaryTracker> trackers) {
         this.environment = environment;
         this.loop = loop;
-        this.flush = new WriteBatcher(loop);
+        this.writeBatcher = new WriteBatcher(loop);
         this.options = options;
         this.inDoubt = inDoubt;
         this.lastStep = lastStep;
         this.trackers = trackers;
     }
 
-    /** Returns the tracker of the primary at an address; null if it names no Sentinels. */
+    /** Returns the tracker for a Sentinel address, or null for any other address. */
     @Nullable
     PrimaryTracker tracker(NodeAddress address) {
-        return address.group() == null ? null : trackers.apply(address.group());
+        return address.sentinelAddress() == null ? null : trackers.apply(address.sentinelAddress());
     }
 
     /** Returns the reconnect delay after the given number of consecutive failures. */
@@ -81,8 +81,8 @@ public final class Dialer {
         return lastStep;
     }
 
-    public WriteBatcher flush() {
-        return flush;
+    public WriteBatcher writeBatcher() {
+        return writeBatcher;
     }
 
     EventLoop loop() {
@@ -108,7 +108,7 @@ public final class Dialer {
      * @param forClient whether the connection counts toward the clients' {@link DescriptorBudget}
      */
     NodeLink dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
-        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory());
+        NodeLink link = new NodeLink(listener, writeBatcher, protocol, options.limits(), memory());
         // Connect in a later task. Otherwise the new socket could reuse the descriptor of one that was just closed, and
         // receive that socket's pending epoll events.
         PrimaryTracker tracker = tracker(address);

@@ -26,7 +26,7 @@ public final class Handshake {
         Step NONE = handshake -> handshake.send(reply -> handshake.accept(), "PING");
 
         /**
-         * Runs the step, which must eventually call {@link Handshake#accept}, {@link Handshake#refuse} or another
+         * Runs the step, which must eventually call {@link Handshake#accept}, {@link Handshake#reject} or another
          * completing method.
          */
         void run(Handshake handshake);
@@ -41,7 +41,7 @@ public final class Handshake {
 
     record Accepted() implements Result {}
 
-    record Refused(DisconnectReason cause) implements Result {}
+    record Rejected(DisconnectReason cause) implements Result {}
 
     /** The client name carries a version below the server's minimum, but the router has since caught up. */
     record Outdated(long minVersion) implements Result {}
@@ -61,48 +61,51 @@ public final class Handshake {
     }
 
     /** Sends the handshake commands as one pipeline, with {@code version} in the client name. */
-    CompletableFuture<Result> run(RedisProtocol protocol, long version, Step last) {
+    CompletableFuture<Result> run(RedisProtocol protocol, long version, Step lastStep) {
         String password = address.password();
         if (password != null) {
-            send(this::refuseIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
+            send(this::rejectIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
         }
         if (protocol == RedisProtocol.CONTROL) {
             Step.NONE.run(this);
             return result;
         }
         if (protocol == RedisProtocol.RESP3) {
-            send(this::refuseIfError, "HELLO", "3");
+            send(this::rejectIfError, "HELLO", "3");
         }
-        send(this::refuseIfBusy, "CLIENT", "SETNAME", name.nameFor(version));
+        send(this::rejectIfBusy, "CLIENT", "SETNAME", name.nameFor(version));
         send(this::recordServerInfo, "INFO", "server");
         send(this::recordConnectionId, "CLIENT", "INFO");
-        last.run(this);
+        lastStep.run(this);
         return result;
     }
 
-    /** Ignores a missing reply, because the connection reports why it was lost. */
+    /**
+     * Sends a command and passes its reply to the callback. A missing reply is ignored, because the connection reports
+     * its own failure.
+     */
     private void send(Consumer<Value> callback, Object... arguments) {
         CompletableFuture<?> unused =
                 client.send(RespConversions.command(arguments)).thenAccept(callback);
     }
 
-    private void refuseIfError(Value reply) {
+    private void rejectIfError(Value reply) {
         if (reply instanceof Value.Error error) {
             // A server that is not Redis may echo the password.
             String password = address.password();
             String text = error.text();
-            refuse(Failure.sanitize(password == null ? text : text.replace(password, "(the password)")));
+            reject(Failure.sanitize(password == null ? text : text.replace(password, "(the password)")));
         }
     }
 
-    private void refuseIfBusy(Value reply) {
+    private void rejectIfBusy(Value reply) {
         if (reply instanceof Value.Error error && error.text().startsWith("BUSY ")) {
-            refuseAsBusy();
+            rejectAsBusy();
         }
     }
 
     private void recordServerInfo(Value reply) {
-        refuseIfBusy(reply);
+        rejectIfBusy(reply);
         InfoReply info = InfoReply.parse(reply.toString());
         clusterNode = info.text("redis_mode").equals("cluster")
                 || info.text("server_mode").equals("cluster");
@@ -110,7 +113,7 @@ public final class Handshake {
     }
 
     private void recordConnectionId(Value reply) {
-        refuseIfBusy(reply);
+        rejectIfBusy(reply);
         for (ClientEntry self : ClientEntry.parseList(reply.toString())) {
             id = new ConnectionId(self.id(), self.address(), runId);
         }
@@ -122,13 +125,13 @@ public final class Handshake {
     }
 
     /** Rejects the channel. */
-    public void refuse(String reason) {
-        result.complete(new Refused(DisconnectReason.of(reason)));
+    public void reject(String reason) {
+        result.complete(new Rejected(DisconnectReason.of(reason)));
     }
 
     /** Rejects the channel because the node is running a script. The connection is retried later. */
-    public void refuseAsBusy() {
-        result.complete(new Refused(DisconnectReason.BUSY));
+    public void rejectAsBusy() {
+        result.complete(new Rejected(DisconnectReason.BUSY));
     }
 
     /** Requests a new channel whose client name carries at least this version. */
@@ -155,12 +158,12 @@ public final class Handshake {
     }
 
     /** Returns the topology version in the channel's client name. */
-    public long namedVersion() {
+    public long announcedVersion() {
         return name.sentVersion();
     }
 
     /** Returns the topology version that this process currently uses for the node. */
-    public long version() {
+    public long currentVersion() {
         return name.currentVersion();
     }
 

@@ -34,7 +34,7 @@ public final class InternalCall extends Call {
 
     /** Encodes a command as a frame, which the caller owns. */
     public static ByteBuf encode(String... arguments) {
-        return RequestReader.request(ByteBufAllocator.DEFAULT, RespConversions.command((Object[]) arguments))
+        return RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, RespConversions.command((Object[]) arguments))
                 .frame();
     }
 

@@ -35,7 +35,7 @@ public final class MemoryBudget {
     private final long heapEighth;
     private final long totalLimit;
 
-    /** Enough for the largest value, one copy of it, and some overhead. */
+    /** The limit for one account: enough for the largest value, one copy of it, and some overhead. */
     private final long accountLimit;
 
     private final AtomicLong total = new AtomicLong();
@@ -52,8 +52,8 @@ public final class MemoryBudget {
     private final Set<Account> pendingEvictions = ConcurrentHashMap.newKeySet();
 
     /** Creates a budget of three eighths of the given heap size. The rest is left for copies and allocator overhead. */
-    public MemoryBudget(long bytes) {
-        heapEighth = bytes / 8;
+    public MemoryBudget(long heapBytes) {
+        heapEighth = heapBytes / 8;
         totalLimit = 3 * heapEighth;
         accountLimit = totalLimit / 4 * 3;
     }
@@ -69,9 +69,9 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns the usage up to which an account is never evicted. Unevictable memory is at most one
-     * {@link #accountLimit}, so whenever the total is over the limit, some account exceeds this value. It is at least
-     * half of the average available per account.
+     * Returns the usage up to which an account is never evicted, which is at least half of the average memory available
+     * per account. Unevictable memory is at most one {@link #accountLimit}, so some account exceeds this share whenever
+     * the total is over the limit.
      */
     private long fairShare() {
         return Math.max(totalLimit - accountLimit, (totalLimit - unevictable.get()) / 2)
@@ -102,7 +102,7 @@ public final class MemoryBudget {
     }
 
     /** Opens an account. {@code evict} frees the account's memory, and is null for an unevictable account. */
-    public Account open(EventExecutor loop, @Nullable Runnable evict) {
+    public Account openAccount(EventExecutor loop, @Nullable Runnable evict) {
         return new Account(loop, evict);
     }
 
@@ -136,7 +136,7 @@ public final class MemoryBudget {
                 > totalLimit) {
             Account victim = growing;
             long fair = fairShare();
-            // Smaller accounts are evicted in favor of a normal request, but not of a large one.
+            // A normal request may evict accounts smaller than its own, but a large request may evict only larger ones.
             long threshold =
                     Math.max(fair, growing.evict != null && growing.bytes > backlogLimit() ? growing.bytes : 0);
             long lowestRank = Long.MAX_VALUE;

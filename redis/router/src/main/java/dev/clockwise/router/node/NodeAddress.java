@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether to use TLS ({@code rediss://})
  * @param user the user name, or null for the default user
  * @param password the password, or null; never displayed
- * @param group the Sentinels that monitor the server, or null. If set, host and port are those of the first Sentinel.
+ * @param sentinelAddress the Sentinels that monitor the server, or null. If set, host and port are those of the first Sentinel.
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
@@ -28,7 +28,7 @@ public record NodeAddress(
         boolean tls,
         @Nullable String user,
         @Nullable String password,
-        @Nullable SentinelAddress group) {
+        @Nullable SentinelAddress sentinelAddress) {
 
     /** Creates the address of a server without Sentinels. */
     public NodeAddress(String host, int port, boolean tls, @Nullable String user, @Nullable String password) {
@@ -45,7 +45,7 @@ public record NodeAddress(
     public static final String ENCODING_HINT =
             "in the user and password, write / as %2F, ? as %3F, # as %23, % as %25, a space as %20 and @ as %40";
 
-    /** The credentials extend to the last {@code @} before the path. */
+    /** Splits a URI into its parts. The credentials extend to the last {@code @} before the path. */
     private static final Pattern PARTS =
             Pattern.compile("(?is)(?<scheme>rediss?)://(?:(?<login>[^/?#]*)@)?(?<server>[^/?#]*)(?<rest>.*)");
 
@@ -74,9 +74,9 @@ public record NodeAddress(
             throw new IllegalArgumentException("node " + node.quotedId() + " is embedded, and has no server now:"
                     + " serve its file with clockwise up -t FILE; nothing was changed");
         }
-        NodeAddress sentinelAddress = SentinelAddress.parse(node, text);
-        if (sentinelAddress != null) {
-            return sentinelAddress;
+        NodeAddress parsed = SentinelAddress.parse(node, text);
+        if (parsed != null) {
+            return parsed;
         }
         Matcher parts = PARTS.matcher(text.contains("://") ? text : "redis://" + bracketed(text));
         if (!parts.matches()) {
@@ -88,7 +88,7 @@ public record NodeAddress(
             throw new IllegalArgumentException(CREDENTIALS_IN_ID_ERROR);
         }
         if (rest.contains("@") || (login != null && UNENCODED.matcher(login).find())) {
-            throw new IllegalArgumentException(describeSubject(node) + " has a login that cannot be read: "
+            throw new IllegalArgumentException(describeSubject(node) + " has an invalid user or password: "
                     + ENCODING_HINT + "; nothing was changed");
         }
         String server = parts.group("server");
@@ -167,8 +167,8 @@ public record NodeAddress(
     /** Returns the host and port, or the Sentinels and the primary's name, without credentials. */
     @Override
     public String toString() {
-        if (group != null) {
-            return group.toString();
+        if (sentinelAddress != null) {
+            return sentinelAddress.toString();
         }
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }

@@ -34,15 +34,16 @@ public interface NodeClient {
         return over(connection, failure -> new CommandFailure(failure.error(), false));
     }
 
-    /** Returns a client that uses {@code unanswered} to create the exception for a command without a reply. */
-    static NodeClient over(Consumer<Call> connection, Function<Failure, RuntimeException> unanswered) {
+    /** Returns a client that uses {@code exceptionFactory} to create the exception for a command without a reply. */
+    static NodeClient over(Consumer<Call> connection, Function<Failure, RuntimeException> exceptionFactory) {
         return arguments -> {
             CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
             CompletableFuture<Value> value = reply.thenApply(ValueParser::parse);
             connection.accept(new InternalCall(
-                    RequestReader.request(ByteBufAllocator.DEFAULT, arguments).frame(),
+                    RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments)
+                            .frame(),
                     reply::complete,
-                    failure -> value.completeExceptionally(unanswered.apply(failure))));
+                    failure -> value.completeExceptionally(exceptionFactory.apply(failure))));
             return value;
         };
     }

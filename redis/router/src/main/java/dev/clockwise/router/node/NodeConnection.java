@@ -42,7 +42,8 @@ public final class NodeConnection {
         this.node = node;
         this.protocol = protocol;
         this.dialer = dialer;
-        this.name = new ConnectionName(dialer.options().name(), () -> versions.current(node), this::renameLater);
+        this.name =
+                new ConnectionName(dialer.options().name(), () -> versions.current(node), this::announceVersionLater);
         this.connector = new Connector(node, protocol, dialer, name, versions, observer, killer);
         this.queue = connector.queue();
         this.calls = queue.calls();
@@ -66,8 +67,11 @@ public final class NodeConnection {
         return new NodeConnection(node, protocol, dialer, versions, new NodeObserver() {}, killer);
     }
 
-    /** Creates an exclusive connection that fails if the node's fence is above the mover's version. */
-    public static NodeConnection mover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
+    /**
+     * Creates an exclusive connection for a mover. It fails if the node's fence (its minimum topology version) is above
+     * the mover's version.
+     */
+    public static NodeConnection forMover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
         NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
         connection.name.role = ConnectionRole.MOVER;
         return connection;
@@ -99,7 +103,7 @@ public final class NodeConnection {
      * Registers a listener for push messages. A router connection becomes an observer, which is exempt from fencing.
      */
     public void setPushListener(PushListener listener) {
-        connector.listen(listener);
+        connector.setPushListener(listener);
         name.role = name.role == ConnectionRole.MOVER ? ConnectionRole.MOVER : ConnectionRole.OBSERVER;
     }
 
@@ -108,7 +112,7 @@ public final class NodeConnection {
      * fencing.
      */
     public void setFencedPushListener(PushListener listener) {
-        connector.listen(listener);
+        connector.setPushListener(listener);
     }
 
     /** Exempts this new connection from fencing. It must never write a key or read one for a client. */
@@ -148,7 +152,7 @@ public final class NodeConnection {
     }
 
     /** Returns the number of queued and in-flight calls. */
-    public int pending() {
+    public int pendingCount() {
         return calls.size();
     }
 
@@ -157,9 +161,9 @@ public final class NodeConnection {
                 node.id(),
                 protocol.version(),
                 connector.state().name().toLowerCase(Locale.ROOT),
-                cause().text(),
-                calls.waiting(),
-                calls.unanswered());
+                disconnectReason().text(),
+                calls.waitingCount(),
+                calls.unansweredCount());
     }
 
     /** Starts connecting if the connection is idle. */
@@ -196,14 +200,14 @@ public final class NodeConnection {
      * Updates the client name with the current topology version, after all earlier calls. Must not be used inside
      * MULTI.
      */
-    public void rename() {
+    public void announceVersion() {
         queue.scheduleRename();
         queue.renameIfDue();
     }
 
-    private void renameLater() {
+    private void announceVersionLater() {
         if (!connector.isExclusive()) {
-            Future<?> unused = dialer.loop().schedule(this::rename, 1, TimeUnit.SECONDS);
+            Future<?> unused = dialer.loop().schedule(this::announceVersion, 1, TimeUnit.SECONDS);
         }
     }
 
@@ -220,7 +224,7 @@ public final class NodeConnection {
         return dialer.lastStep();
     }
 
-    DisconnectReason cause() {
+    DisconnectReason disconnectReason() {
         return queue.cause();
     }
 
@@ -230,8 +234,8 @@ public final class NodeConnection {
     }
 
     /**
-     * Kills a broken channel on the server, without waiting. If the server does not reply, that channel is marked as in
-     * doubt.
+     * Kills a broken channel on the server, without waiting. If the server does not reply, that channel is added to the
+     * {@link InDoubtConnections}.
      */
     public void kill(ConnectionId id) {
         send(ConnectionKiller.killCall(id, dead -> {

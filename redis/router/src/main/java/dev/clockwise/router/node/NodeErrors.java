@@ -15,7 +15,7 @@ record NodeErrors(Node node, NodeAddress address) {
                 : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent");
     }
 
-    /** Returns the failure for a call that was routed with a version below the node's fence. */
+    /** Returns the failure for a call that was routed with a topology version that the node no longer accepts. */
     Failure stale() {
         return new Failure(
                 Failure.Kind.STALE,

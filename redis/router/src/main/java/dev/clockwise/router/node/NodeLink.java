@@ -44,16 +44,16 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void onLost(NodeLink link, DisconnectReason reason);
     }
 
-    private static final String REFUSED = "Connection refused";
+    private static final String CONNECTION_REFUSED = "Connection refused";
 
     /** The part of a dropped push message that is kept to identify its Pub/Sub channel. */
     private static final int DROPPED_PREFIX_BYTES = 1 << 10;
 
     private final Listener listener;
-    private final WriteBatcher flush;
+    private final WriteBatcher writeBatcher;
     private final RedisProtocol protocol;
     private final ReplyReader reader;
-    private final ScriptReplyGuard marks;
+    private final ScriptReplyGuard replyGuard;
 
     private final int maxReplyBytes;
     private @Nullable Channel channel;
@@ -70,17 +70,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private long lastReadNanos;
     private long callCount;
 
-    NodeLink(Listener listener, WriteBatcher flush, RedisProtocol protocol, Limits limits, MemoryBudget memory) {
+    NodeLink(Listener listener, WriteBatcher writeBatcher, RedisProtocol protocol, Limits limits, MemoryBudget memory) {
         this.memory = memory;
         this.listener = listener;
-        this.flush = flush;
+        this.writeBatcher = writeBatcher;
         this.protocol = protocol;
         this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
-        this.marks = new ScriptReplyGuard(reader);
-        this.account = memory.open(flush.loop(), this::dropReply);
+        this.replyGuard = new ScriptReplyGuard(reader);
+        this.account = memory.openAccount(writeBatcher.loop(), this::dropReply);
 
         this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
-        this.lastReadNanos = flush.loop().ticker().nanoTime();
+        this.lastReadNanos = writeBatcher.loop().ticker().nanoTime();
     }
 
     /** Writes a call, followed by an end marker if it needs one. */
@@ -90,7 +90,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             callCount++;
             outgoing.write(call.frame());
             if (call.needsEndMarker()) {
-                outgoing.add(marks.createMarker(callCount));
+                outgoing.add(replyGuard.createMarker(callCount));
             }
         }
     }
@@ -130,7 +130,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         channel = context.channel();
-        outgoing = new OutputBuffer(context.channel(), flush);
+        outgoing = new OutputBuffer(context.channel(), writeBatcher);
     }
 
     @Override
@@ -149,7 +149,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        lastReadNanos = flush.loop().ticker().nanoTime();
+        lastReadNanos = writeBatcher.loop().ticker().nanoTime();
         memory.runPendingEvictions();
         ByteBuf arrived = (ByteBuf) message;
         long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());
@@ -158,7 +158,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
         try {
-            for (ByteBuf frame = marks.next(unread); frame != null; frame = marks.next(unread)) {
+            for (ByteBuf frame = replyGuard.readReply(unread); frame != null; frame = replyGuard.readReply(unread)) {
                 account.setUsage(0); // from now on, the reply is charged to its client
                 if (closed) {
                     frame.release();
@@ -193,7 +193,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             if (droppedPrefix == null) {
                 droppedPrefix = ByteBufUtil.getBytes(unread, unread.readerIndex(), DROPPED_PREFIX_BYTES);
             }
-            reader.skip(unread);
+            reader.discardPartialFrame(unread);
             unread = ReadBuffers.keepUnread(unread);
             account.setUsage(unread.capacity());
         }
@@ -204,10 +204,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (reader.isPush()) {
             listener.onPush(
                     this,
-                    protocol.write(
-                            out -> out.push(2).blob(RedisProtocol.DROPPED).blob(head)));
+                    protocol.encode(
+                            out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(head)));
         } else {
-            listener.onReply(this, protocol.write(out -> out.error(memory.replyTooLargeError())));
+            listener.onReply(this, protocol.encode(out -> out.error(memory.replyTooLargeError())));
         }
     }
 
@@ -268,7 +268,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 : Objects.requireNonNullElse(
                         cause.getMessage(), cause.getClass().getSimpleName());
         // Each Netty transport wraps this operating system message differently.
-        String normalized = message.contains(REFUSED) ? REFUSED : message;
+        String normalized = message.contains(CONNECTION_REFUSED) ? CONNECTION_REFUSED : message;
         return Failure.sanitize(normalized);
     }
 }

@@ -42,7 +42,7 @@ public final class NodeMeter {
 
     private static final int OUTCOMES = Outcome.values().length;
 
-    private final String node;
+    private final String nodeId;
     private final AtomicLongArray calls = new AtomicLongArray(CommandKind.values().length * OUTCOMES);
     /** The latency buckets and the overflow bucket, followed by total nanoseconds, bytes sent and bytes received. */
     private final AtomicLongArray counters = new AtomicLongArray(BUCKETS + 1 + 3);
@@ -51,8 +51,8 @@ public final class NodeMeter {
     private static final int SENT_BYTES_INDEX = TOTAL_NANOS_INDEX + 1;
     private static final int RECEIVED_BYTES_INDEX = SENT_BYTES_INDEX + 1;
 
-    NodeMeter(String node) {
-        this.node = node;
+    NodeMeter(String nodeId) {
+        this.nodeId = nodeId;
     }
 
     private static void add(AtomicLongArray numbers, int index, long delta) {
@@ -91,13 +91,13 @@ public final class NodeMeter {
     }
 
     /** Returns a bucket's inclusive upper bound in microseconds: 16 for the first, doubling for each further bucket. */
-    public static long bound(int bucket) {
+    public static long bucketUpperBoundMicros(int bucket) {
         return 1L << (bucket + FIRST_BUCKET_SHIFT);
     }
 
     /** Returns the node id. */
-    public String node() {
-        return node;
+    public String nodeId() {
+        return nodeId;
     }
 
     /** Returns the number of calls with the given kind and outcome. */
@@ -106,12 +106,12 @@ public final class NodeMeter {
     }
 
     /** Returns the non-cumulative count of a latency bucket. Index {@link #BUCKETS} is the overflow bucket. */
-    public long replies(int bucket) {
+    public long bucketCount(int bucket) {
         return counters.getOpaque(bucket);
     }
 
     /** Returns the sum of all recorded latencies, each measured from queuing a call to reading its reply. */
-    public long nanos() {
+    public long totalLatencyNanos() {
         return counters.getOpaque(TOTAL_NANOS_INDEX);
     }
 

@@ -66,7 +66,7 @@ final class PendingCalls {
     }
 
     /** Returns the number of unsent calls. */
-    int waiting() {
+    int waitingCount() {
         return waiting.size();
     }
 
@@ -75,7 +75,7 @@ final class PendingCalls {
     }
 
     /** Returns the number of sent calls without a reply, including those that timed out. */
-    int unanswered() {
+    int unansweredCount() {
         return timedOut.size() + sent.size();
     }
 

@@ -18,7 +18,8 @@ public enum RedisProtocol {
     /** RESP3. */
     RESP3,
     /**
-     * RESP2 with no handshake beyond authentication. It works on a busy or fenced node, so it must never access keys.
+     * RESP2 with no handshake beyond authentication. It works on a busy node and skips the topology version check, so
+     * it must never access keys.
      */
     CONTROL;
 
@@ -36,7 +37,7 @@ public enum RedisProtocol {
     }
 
     /** Encodes values into a new buffer, which the caller must release. */
-    public ByteBuf write(Consumer<RespWriter> values) {
+    public ByteBuf encode(Consumer<RespWriter> values) {
         ByteBuf out = ByteBufAllocator.DEFAULT.ioBuffer(128);
         values.accept(new RespWriter(out, version()));
         return out;
@@ -48,7 +49,7 @@ public enum RedisProtocol {
     }
 
     /** Returns whether a reply is a replica's READONLY error. */
-    static boolean isReadOnly(ByteBuf reply) {
+    static boolean isReadOnlyError(ByteBuf reply) {
         int start = reply.readerIndex();
         return reply.getByte(start) == '-'
                 && reply.toString(start, Math.min(reply.readableBytes(), READ_ONLY.length()), StandardCharsets.US_ASCII)

@@ -15,7 +15,10 @@ public interface RoutingVersions {
     /** Returns the topology version with which calls to this node are currently routed. */
     long current(Node node);
 
-    /** Returns whether a command routed with an older version would still be sent to this node, without being held. */
+    /**
+     * Returns whether a command routed with an older version would still be sent to this node, without being paused by
+     * resharding.
+     */
     default boolean stillRoutesTo(Node node, ByteBuf frame) {
         return false;
     }

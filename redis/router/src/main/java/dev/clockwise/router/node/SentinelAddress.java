@@ -76,7 +76,7 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
             login.put(option.group(1), option.group(2));
         }
         if (!login.isEmpty() && !login.containsKey("password")) {
-            throw invalidAddress(node, "add sentinel-password to sentinel-user");
+            throw invalidAddress(node, "sentinel-user needs a password, so add sentinel-password");
         }
         return login.isEmpty() ? "" : login.getOrDefault("user", "") + ":" + login.get("password") + "@";
     }
@@ -84,7 +84,7 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
     private static IllegalArgumentException invalidAddress(Node node, String remedy) {
         String subject = node.address() == null ? "a node without an address" : "node " + node.quotedId();
         return new IllegalArgumentException(
-                "the Sentinels of " + subject + " cannot be read: " + remedy + "; nothing was changed");
+                "invalid Sentinel address for " + subject + ": " + remedy + "; nothing was changed");
     }
 
     /** Returns the Sentinels and the primary's name, without credentials. */

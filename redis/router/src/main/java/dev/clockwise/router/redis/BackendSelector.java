@@ -58,7 +58,10 @@ final class BackendSelector {
         };
     }
 
-    /** Returns the function that gives one event loop the backend of a table. It must be called in that loop. */
+    /**
+     * Returns a function that maps a routing table to its backend in the given event loop. The function must be called
+     * in that loop.
+     */
     Function<RoutingTable, Backend> forLoop(
             FleetLoop loop, MultiKeyRule rule, Replicator replicator, @Nullable NearCache cache) {
         ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
@@ -83,10 +86,10 @@ final class BackendSelector {
         }
 
         @Override
-        public Backend apply(RoutingTable wanted) {
-            if (backend == null || wanted != table) {
-                backend = factory.apply(wanted);
-                table = wanted;
+        public Backend apply(RoutingTable requestedTable) {
+            if (backend == null || requestedTable != table) {
+                backend = factory.apply(requestedTable);
+                table = requestedTable;
             }
             return backend;
         }

@@ -37,7 +37,7 @@ public final class RedisRouter implements AutoCloseable {
     private final CommandDiscovery discovery;
 
     private final ClientRegistry clients = new ClientRegistry();
-    private final ReplicationMeter replication = new ReplicationMeter();
+    private final ReplicationMeter replicationMeter = new ReplicationMeter();
     private final BackendSelector backends;
     private final ReplicationSupervisor supervisor;
     private final @Nullable NearCache nearCache;
@@ -77,7 +77,7 @@ public final class RedisRouter implements AutoCloseable {
         TrackingGuard guard = new TrackingGuard(controlLoop);
         controlLoop.watch(guard);
         controlLoop.eventLoop().execute(() -> guard.onTableChanged(controlLoop.table()));
-        supervisor = new ReplicationSupervisor(fleet, source, replication);
+        supervisor = new ReplicationSupervisor(fleet, source, replicationMeter);
         controlLoop.watch(supervisor);
         controlLoop.eventLoop().execute(() -> supervisor.onTableChanged(controlLoop.table()));
         NearCache cache =
@@ -91,8 +91,8 @@ public final class RedisRouter implements AutoCloseable {
     }
 
     /** Creates the command handler for one event loop's clients. */
-    public RedisCommands commands(FleetLoop loop, ClientPolicy clientPolicy) {
-        Replicator replicator = new Replicator(loop, replication, supervisor::refreshTopology);
+    public RedisCommands newCommandHandler(FleetLoop loop, ClientPolicy clientPolicy) {
+        Replicator replicator = new Replicator(loop, replicationMeter, supervisor::refreshTopology);
         MultiKeyRule rule = clientPolicy.compatibility().multiKeyRule();
         return new RedisCommands(loop, backends.forLoop(loop, rule, replicator, nearCache), clientPolicy, shared);
     }
@@ -103,7 +103,7 @@ public final class RedisRouter implements AutoCloseable {
     }
 
     /** Returns the node that serves reads of a key under a table, or {@link Node#NONE}. */
-    public Node server(RoutingTable table, byte[] key) {
+    public Node selectReadNode(RoutingTable table, byte[] key) {
         return RoutePlanner.servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
@@ -122,8 +122,8 @@ public final class RedisRouter implements AutoCloseable {
     }
 
     /** Returns the replication metrics. */
-    public ReplicationMeter replication() {
-        return replication;
+    public ReplicationMeter replicationMeter() {
+        return replicationMeter;
     }
 
     public ClientRegistry clients() {

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restores the replication state on servers that have evicted both the state and its backup (rule K17). Sets a marker
- * on each server, publishes a new topology version, and restores the state under that version, which fences off copies
- * that are still in flight. Confined to one event loop.
+ * Restores the replication state on servers that have evicted both the state and its backup (rule K17 in
+ * docs/design/replication.md). Sets a marker on each server, publishes a new topology version, and restores the state
+ * under that version, so that the servers reject older copies that are still in flight. Confined to one event loop.
  */
 final class EvictionRepair {
     private final FleetLoop loop;
@@ -49,13 +49,14 @@ final class EvictionRepair {
         if (!marked.isEmpty()) {
             String names = Formatting.list(
                     marked.keySet().stream().map(Holder::toString).toList(), 3);
-            publisher.propose(membership, membership.section(), names + " evicted the replication state", () -> {
-                Membership published = membership.withVersion(membership.version() + 1);
-                marked.forEach((holder, marker) -> {
-                    CompletableFuture<?> unused =
-                            ReplicationScript.call(clientFor(holder), "restore", published, holder, List.of(marker));
-                });
-            });
+            publisher.propose(
+                    membership, membership.replicationState(), names + " evicted the replication state", () -> {
+                        Membership published = membership.withVersion(membership.version() + 1);
+                        marked.forEach((holder, marker) -> {
+                            CompletableFuture<?> unused = ReplicationScript.call(
+                                    clientFor(holder), "restore", published, holder, List.of(marker));
+                        });
+                    });
         }
     }
 

@@ -21,17 +21,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fails over nodes that are down by publishing them as out of sync (rule K9). This also aborts a move in progress.
- * Confined to one event loop.
+ * Fails over nodes that are down by publishing them as out of sync (rule K9 in docs/design/replication.md). This also
+ * aborts a move in progress. A failover that may leave some keys without an in-sync copy is recorded as an outage. A
+ * {@link Holder} is a server that stores copies of keys. Confined to one event loop.
  */
 final class Failover {
-    /** A joining node may be unreachable for this long, because the router may be about to connect to it. */
-    private static final long JOINER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * Grace period before an unreachable joining node counts as down, because the router may still be connecting to it.
+     */
+    private static final long JOINING_NODE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A router that reaches only a minority waits this long, so that the routers of a majority act first. */
+    /**
+     * Delay before a router that reaches fewer than half of the in-sync nodes starts a failover, so that
+     * better-connected routers act first.
+     */
     private static final long MINORITY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Other routers get this long to notice a failure before the log names them. */
+    /** Delay before logging which routers are blocking a failover, which gives them time to detect the failure. */
     private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long CONFIRM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -41,7 +47,7 @@ final class Failover {
     private final FleetLoop loop;
     private final MembershipPublisher publisher;
     private final ReplicationMeter meter;
-    private final Map<String, Long> unreachableSince = new HashMap<>();
+    private final Map<String, Long> unreachableSinceNanos = new HashMap<>();
     private boolean confirming;
 
     Failover(Fleet fleet, MembershipPublisher publisher, ReplicationMeter meter) {
@@ -55,8 +61,10 @@ final class Failover {
         List<Holder> failing = membership.holders().stream()
                 .filter(holder -> holder.receivesWrites() && !membership.isReachable(holder))
                 .toList();
-        unreachableSince.keySet().retainAll(failing.stream().map(Holder::server).toList());
-        failing.forEach(holder -> unreachableSince.putIfAbsent(holder.server(), loop.nanoTime()));
+        unreachableSinceNanos
+                .keySet()
+                .retainAll(failing.stream().map(Holder::server).toList());
+        failing.forEach(holder -> unreachableSinceNanos.putIfAbsent(holder.server(), loop.nanoTime()));
         List<Holder> down = failing.stream().filter(this::isDown).toList();
         if (!down.isEmpty() && publisher.canPropose(membership)) {
             failOver(membership, down);
@@ -68,7 +76,7 @@ final class Failover {
                 ? status(holder)
                         .filter(status -> status.state() == NodeState.DOWN)
                         .isPresent()
-                : isUnreachableFor(holder, JOINER_GRACE_NANOS);
+                : isUnreachableFor(holder, JOINING_NODE_GRACE_NANOS);
     }
 
     private Optional<NodeStatus> status(Holder holder) {
@@ -78,16 +86,19 @@ final class Failover {
     }
 
     private boolean isUnreachableFor(Holder holder, long nanos) {
-        return loop.nanoTime() - unreachableSince.getOrDefault(holder.server(), loop.nanoTime()) >= nanos;
+        return loop.nanoTime() - unreachableSinceNanos.getOrDefault(holder.server(), loop.nanoTime()) >= nanos;
     }
 
     private boolean hasRestarted(Holder holder) {
         return status(holder)
-                .filter(status -> status.why().equals(ReplicationException.LOST_TEXT))
+                .filter(status -> status.why().equals(ReplicationException.DATA_LOST_REASON))
                 .isPresent();
     }
 
-    /** A refused connection comes from the node's machine, so it shows that the network works. */
+    /**
+     * Returns whether the network path to a node's machine works. A refused connection or a detected restart also
+     * proves that it does.
+     */
     private boolean isMachineReachable(Membership membership, Holder holder) {
         return membership.isReachable(holder)
                 || hasRestarted(holder)
@@ -96,7 +107,7 @@ final class Failover {
                         .isPresent();
     }
 
-    private boolean mostMachinesAnswer(Membership membership, Collection<Holder> nodes) {
+    private boolean isAtLeastHalfReachable(Membership membership, Collection<Holder> nodes) {
         return 2
                         * nodes.stream()
                                 .filter(holder -> isMachineReachable(membership, holder))
@@ -107,34 +118,37 @@ final class Failover {
     private void failOver(Membership membership, List<Holder> down) {
         List<Holder> inSync =
                 membership.holders().stream().filter(Holder::isInSync).toList();
-        long reached = inSync.stream().filter(membership::isReachable).count();
-        boolean majority = 2 * reached >= inSync.size();
+        long reachableCount = inSync.stream().filter(membership::isReachable).count();
+        boolean reachesAtLeastHalf = 2 * reachableCount >= inSync.size();
         // Nodes that are out of sync count too, or the last in-sync node could never be failed over.
-        if (!mostMachinesAnswer(membership, inSync) && !mostMachinesAnswer(membership, membership.holders())) {
-            publisher.reportProblem("this router reaches " + reached + " of " + inSync.size()
+        if (!isAtLeastHalfReachable(membership, inSync) && !isAtLeastHalfReachable(membership, membership.holders())) {
+            publisher.reportProblem("this router reaches " + reachableCount + " of " + inSync.size()
                     + " in-sync nodes, so it may be in a minority partition and will not start a failover: check"
                     + " its network, or start the nodes");
-        } else if (membership.section().replicas() == 1
-                || (majority && !down.stream().allMatch(Holder::current))) {
+        } else if (membership.replicationState().replicas() == 1
+                || (reachesAtLeastHalf && !down.stream().allMatch(Holder::inCurrentTopology))) {
             publisher.propose(
                     membership,
-                    membership.section(),
+                    membership.replicationState(),
                     "the move is cancelled: " + describe(membership, down, "down"),
                     () -> {});
         } else if (membership.isInLegacyRecovery() && down.stream().anyMatch(Holder::isInSync)) {
             publisher.reportProblem(
                     describe(membership, down, "down") + " during a recovery: run clockwise recover again");
-        } else if (majority && !beginsOutage(membership, down)) {
+        } else if (reachesAtLeastHalf && !startsOutage(membership, down)) {
             publish(membership, down);
-        } else if (majority || down.stream().allMatch(holder -> isUnreachableFor(holder, MINORITY_DELAY_NANOS))) {
-            confirmWithRouters(membership, down, majority);
+        } else if (reachesAtLeastHalf
+                || down.stream().allMatch(holder -> isUnreachableFor(holder, MINORITY_DELAY_NANOS))) {
+            confirmWithRouters(membership, down, reachesAtLeastHalf);
         }
     }
 
     /**
-     * Checks that all routers agree, which is required if the failover may make keys unavailable or affects most nodes.
+     * Fails over nodes after checking that no other router reaches them. The check is needed if the failover starts an
+     * outage, or if this router reaches fewer than half of the in-sync nodes. If no node is reachable, the routers
+     * cannot be queried; only restarted nodes are then failed over, and only under {@code lostKeys: miss}.
      */
-    private void confirmWithRouters(Membership membership, List<Holder> down, boolean majority) {
+    private void confirmWithRouters(Membership membership, List<Holder> down, boolean reachesAtLeastHalf) {
         Optional<Holder> witness =
                 membership.holders().stream().filter(membership::isReachable).findFirst();
         if (witness.isEmpty()) {
@@ -145,35 +159,35 @@ final class Failover {
                 publisher.reportProblem(
                         restarted.isEmpty()
                                 ? "this router reaches no node: check its network, or start the nodes"
-                                : "no node is left with its data, because they have restarted or are down: start all nodes, and run clockwise recover");
+                                : "every node has restarted or is down, so data may be lost: start all"
+                                        + " nodes, and run clockwise recover");
             }
         } else if (!confirming) {
             confirming = true;
             CompletableFuture<?> unused = RouterList.fetch(
                             NodeClient.over(loop.connectionTo(witness.get().node())))
-                    .thenAccept(routers -> decide(membership, down, majority, routers))
+                    .thenAccept(routers -> decide(membership, down, reachesAtLeastHalf, routers))
                     .whenComplete((done, error) -> {
                         loop.schedule(CONFIRM_INTERVAL_NANOS, () -> confirming = false);
                         if (error != null
                                 && ReplicationException.of(error).kind() == ReplicationException.Kind.REFUSED) {
-                            publisher.reportProblem(describe(membership, down, "down") + ", and " + witness.get()
-                                    + " does not list the routers ("
-                                    + ReplicationException.of(error).text()
-                                    + "): allow CLIENT LIST there");
+                            publisher.reportProblem(describe(membership, down, "down")
+                                    + ", and the routers connected to " + witness.get() + " cannot be listed ("
+                                    + ReplicationException.of(error).text() + "): allow CLIENT LIST on that node");
                         }
                     });
         }
     }
 
-    private void decide(Membership membership, List<Holder> down, boolean majority, RouterList routers) {
-        // Release 1.0 cannot parse a document with an outage. If one is already recorded, such routers have stopped
-        // serving anyway.
-        List<String> outdated = membership.section().outages().isEmpty() ? routers.outdated() : List.of();
+    private void decide(Membership membership, List<Holder> down, boolean reachesAtLeastHalf, RouterList routers) {
+        // Routers of release 1.0 cannot parse a document with an outage. If an outage is already recorded, they have
+        // stopped serving and can be ignored.
+        List<String> outdated = membership.replicationState().outages().isEmpty() ? routers.outdated() : List.of();
         List<Holder> agreed = down.stream()
-                .filter(holder -> routers.reaching(holder.server()).isEmpty())
+                .filter(holder -> routers.routersThatReach(holder.server()).isEmpty())
                 .toList();
         Optional<Holder> withoutOutage = down.stream()
-                .filter(holder -> majority && !beginsOutage(membership, List.of(holder)))
+                .filter(holder -> reachesAtLeastHalf && !startsOutage(membership, List.of(holder)))
                 .findFirst();
         if (!agreed.isEmpty() && outdated.isEmpty()) {
             publish(membership, agreed);
@@ -183,7 +197,8 @@ final class Failover {
             publisher.reportProblem(describe(membership, down, "down")
                     + ", and a failover could make keys unavailable, so it waits for router "
                     + (outdated.isEmpty()
-                            ? Formatting.list(routers.reaching(down.get(0).server()), MAX_LISTED)
+                            ? Formatting.list(
+                                            routers.routersThatReach(down.get(0).server()), MAX_LISTED)
                                     + ", which is still connected to that node: check this router's network"
                             : Formatting.list(outdated, MAX_LISTED)
                                     + ", which runs an older release: upgrade or stop it"));
@@ -192,7 +207,7 @@ final class Failover {
 
     private void publish(Membership membership, List<Holder> down) {
         String description = describe(membership, down, "out of sync")
-                + (beginsOutage(membership, down) ? "; keys that have no other copy are unavailable" : "");
+                + (startsOutage(membership, down) ? "; keys that have no other copy are unavailable" : "");
         publisher.propose(
                 membership, withNodesFailed(membership, down), description, () -> meter.failovers.add(down.size()));
     }
@@ -205,25 +220,28 @@ final class Failover {
                 MAX_LISTED);
     }
 
-    private static boolean beginsOutage(Membership membership, List<Holder> down) {
+    private static boolean startsOutage(Membership membership, List<Holder> down) {
         return withNodesFailed(membership, down).outages().size()
-                > membership.section().outages().size();
+                > membership.replicationState().outages().size();
     }
 
     /**
-     * Returns the replication section with the nodes marked as failed.
+     * Returns the replication state with the given nodes marked as failed.
      *
-     * <p>Hinted handoff is disabled during the hold of a move that turns replication off. The mover has already
+     * <p>Hinted handoff is disabled during the cutover of a move that turns replication off. The mover has already
      * recorded the next version on the servers, so they would not register hints for that version and would discard
      * them later.
      */
     private static Replication withNodesFailed(Membership membership, List<Holder> down) {
         Revision revision = membership.revision();
-        boolean entered = revision.state() == Revision.State.HOLDING && revision.nextStoredReplicas() == 1;
-        List<Member> failed =
-                down.stream().filter(Holder::current).map(Holder::member).toList();
-        Replication section = membership.section().withFailed(revision.topology(), failed, membership.version() + 1);
-        return section.withNotInSync(member -> entered && member.missing() == Member.Missing.HINTED
+        boolean disableHints = revision.state() == Revision.State.HOLDING && revision.nextStoredReplicas() == 1;
+        List<Member> failed = down.stream()
+                .filter(Holder::inCurrentTopology)
+                .map(Holder::member)
+                .toList();
+        Replication replicationState =
+                membership.replicationState().withFailed(revision.topology(), failed, membership.version() + 1);
+        return replicationState.withNotInSync(member -> disableHints && member.missing() == Member.Missing.HINTED
                 ? new Member(member.id(), member.incarnation(), member.state(), member.since(), Member.Missing.UNKNOWN)
                 : member);
     }

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 /**
  * Identifies one continuous lifetime of a server's data. The name starts with a hash of the server's run id and is
  * stored on the server, so both a restart (even with persistence) and a flush invalidate it. A server is used only
- * while its incarnation matches the topology document (rule K1).
+ * while its incarnation matches the topology document (rule K1 in docs/design/replication.md).
  *
  * @param name the incarnation as recorded in the topology document
  * @param previous the incarnation that the server had loaded from disk, or an empty string
@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  */
 public record Incarnation(String name, String previous, int dumpFormat) {
 
-    /** A payload of DUMP ends with two bytes of version and eight of checksum. */
+    /** Size of the DUMP footer: a two-byte version and an eight-byte checksum. */
     private static final int DUMP_FOOTER_BYTES = 10;
 
     /**
@@ -67,11 +67,11 @@ public record Incarnation(String name, String previous, int dumpFormat) {
      * reconnect.
      */
     public static CompletableFuture<ReplicationScript.Report> verify(
-            NodeClient client, Membership under, Holder holder) {
+            NodeClient client, Membership membership, Holder holder) {
         return runId(client)
                 .thenCompose(runId -> matchesRunId(holder.member(), runId)
-                        ? ReplicationScript.enterVersion(client, under, holder)
-                        : CompletableFuture.failedFuture(ReplicationException.lost()))
+                        ? ReplicationScript.recordVersion(client, membership, holder)
+                        : CompletableFuture.failedFuture(ReplicationException.dataLost()))
                 .exceptionally(error -> {
                     throw ReplicationException.withHolder(holder, error);
                 });
@@ -86,20 +86,20 @@ public record Incarnation(String name, String previous, int dumpFormat) {
         if (membership == null || holder == null) {
             return;
         }
-        CompletableFuture<?> unused = ReplicationScript.enterVersion(handshake.client(), membership, holder)
+        CompletableFuture<?> unused = ReplicationScript.recordVersion(handshake.client(), membership, holder)
                 .whenComplete((report, error) -> {
                     ReplicationException failed = error == null ? null : ReplicationException.of(error);
                     if (failed != null && failed.kind() == ReplicationException.Kind.UNANSWERED) {
                         return; // the connection reports why it was lost
                     }
                     if (failed != null && failed.text().startsWith("BUSY ")) {
-                        handshake.refuseAsBusy();
+                        handshake.rejectAsBusy();
                     } else if (failed != null && failed.text().startsWith("NOAUTH ")) {
                         return; // the fence check fails too, with a more helpful message
-                    } else if (failed != null && !failed.refusesOlderCopies()) {
-                        handshake.refuse(failed.text());
+                    } else if (failed != null && !failed.serverRejectsOlderCopies()) {
+                        handshake.reject(failed.text());
                     } else if (!matchesRunId(holder.member(), handshake.runId())) {
-                        handshake.refuse(ReplicationException.lost().text());
+                        handshake.reject(ReplicationException.dataLost().text());
                     }
                 });
     }

@@ -27,7 +27,7 @@ public final class LargeKeyGuard {
 
     private final FleetLoop loop;
     private final ReplicationMeter meter;
-    private final int limit;
+    private final int maxKeyBytes;
 
     /** The keys above the limit. The oldest is first. */
     private final Map<Value.Text, ObservedSize> oversized = new LinkedHashMap<>();
@@ -37,7 +37,7 @@ public final class LargeKeyGuard {
     LargeKeyGuard(FleetLoop loop, ReplicationMeter meter) {
         this.loop = loop;
         this.meter = meter;
-        this.limit = loop.options().replication().largestKey();
+        this.maxKeyBytes = loop.options().replication().largestKey();
         this.nextLogNanos = loop.nanoTime();
     }
 
@@ -46,7 +46,7 @@ public final class LargeKeyGuard {
         if (!oversized.isEmpty()) {
             oversized.remove(new Value.Text(key));
         }
-        if (bytes > limit) {
+        if (bytes > maxKeyBytes) {
             if (oversized.size() == MAX_TRACKED_KEYS) {
                 oversized.remove(oversized.keySet().iterator().next());
             }
@@ -55,20 +55,21 @@ public final class LargeKeyGuard {
         if (bytes > WARN_THRESHOLD_BYTES && loop.nanoTime() - nextLogNanos >= 0) {
             nextLogNanos = loop.nanoTime() + LOG_INTERVAL_NANOS;
             LOG.warn(
-                    "key {} has {}, and each write copies all of it to its replicas: split it, or keep it on Redis' own replication",
+                    "key {} has {}, and each write copies all of it to its replicas: split it, or use"
+                            + " native Redis replication",
                     Formatting.key(key, 0, key.length),
                     Formatting.bytes(bytes));
         }
     }
 
     /** Returns the maximum size of a key, in bytes. */
-    public int limit() {
-        return limit;
+    public int maxKeyBytes() {
+        return maxKeyBytes;
     }
 
     /** Rejects a value that exceeds the limit. */
     public void checkValueSize(byte[] key, int bytes) {
-        if (bytes > limit) {
+        if (bytes > maxKeyBytes) {
             throw tooLarge("a value for key", key, bytes);
         }
     }
@@ -85,7 +86,7 @@ public final class LargeKeyGuard {
         meter.tooLarge.increment();
         return new RefusedException(
                 "KEYTOOLARGE " + subject + " " + Formatting.key(key, 0, key.length) + " has " + bytes
-                        + " bytes, and a replicated key may have " + limit
+                        + " bytes, and a replicated key may have " + maxKeyBytes
                         + ": nothing was sent; shrink or split it, or raise replication.largestKey");
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class MembershipPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationSupervisor.class);
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final TopologySource source;
     private final FleetLoop loop;
@@ -39,14 +39,19 @@ final class MembershipPublisher {
                 && !loop.isClosed();
     }
 
-    /** Publishes a section by compare-and-set, which also aborts any move. {@code onPublished} runs only on success. */
-    void propose(Membership membership, Replication section, String description, Runnable onPublished) {
+    /**
+     * Publishes a new replication state by compare-and-set, which also aborts any move. {@code onPublished} runs only
+     * on success.
+     */
+    void propose(Membership membership, Replication replicationState, String description, Runnable onPublished) {
         if (!canPropose(membership)) {
             return;
         }
         proposedVersion = membership.version();
         CompletionStage<?> unused = source.propose(
-                        membership.version(), membership.revision().thenMembers(section), "router: " + description)
+                        membership.version(),
+                        membership.revision().thenMembers(replicationState),
+                        "router: " + description)
                 .whenCompleteAsync(
                         (revision, error) -> {
                             if (error == null) {
@@ -64,7 +69,8 @@ final class MembershipPublisher {
                 + ReplicationException.of(error).text() + "): check that it reaches " + source.name()
                 + " and may write there");
         loop.schedule(
-                RETRY_NANOS, () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);
+                RETRY_DELAY_NANOS,
+                () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);
     }
 
     /** Logs a problem unless it repeats the previous one. */

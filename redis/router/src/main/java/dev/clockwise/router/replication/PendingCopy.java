@@ -20,8 +20,8 @@ final class PendingCopy {
      */
     final RedisProtocol protocol;
 
-    /** Fails if the command may have run before the primary recorded the topology version. */
-    final CompletableFuture<?> versionEntered;
+    /** Completes when the primary has recorded the topology version. Fails if the command may have run before that. */
+    final CompletableFuture<?> versionRecorded;
 
     /** When the callback is failed with a timeout. */
     final long deadlineNanos;
@@ -31,13 +31,19 @@ final class PendingCopy {
 
     Holder primary;
 
-    /** Null once notified. The copy then continues only to keep the replicas consistent. */
+    /**
+     * Receives the result. Null once it has been called, after which the copy continues only to keep the replicas
+     * consistent.
+     */
     Replicator.@Nullable Callback callback;
 
     /** The highest version that a server has reported. Attempts under a lower version would be rejected. */
     long requiredVersion;
 
-    /** After a rejection, the key is retried alone, because another key in its batch may have been the cause. */
+    /**
+     * The number of rejected attempts. After a rejection, the key is retried alone, because another key in its batch
+     * may have been the cause.
+     */
     int rejections;
 
     /** The earliest time of the next attempt after a rejection. */
@@ -52,7 +58,7 @@ final class PendingCopy {
     PendingCopy(byte[] key, Replicator.WriteContext context, Replicator.Callback callback, long deadlineNanos) {
         this.key = key;
         this.protocol = context.protocol();
-        this.versionEntered = context.versionEntered();
+        this.versionRecorded = context.versionRecorded();
         this.membership = context.membership();
         this.primary = context.primary();
         this.callback = callback;

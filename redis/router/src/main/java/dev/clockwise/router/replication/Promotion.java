@@ -19,18 +19,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resyncs rejoining nodes and then publishes them as in sync (rules K12 and K13). The router that admitted the nodes
- * does the work; another router takes over if it sees no progress. Confined to one event loop.
+ * Resyncs rejoining nodes and then publishes them as in sync (rules K12 and K13 in docs/design/replication.md). The
+ * router that admitted the nodes does the work; another router takes over if it sees no progress. Confined to one event
+ * loop.
  */
 final class Promotion {
 
-    private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TAKEOVER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 64_000);
 
-    /** After this time, any router may complete a promotion. */
-    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Maximum pause of writes during a promotion. After this time, any router may complete the promotion. */
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The time allowed for in-flight writes to reach their replicas once all routers are holding new writes. */
+    /** Time allowed for in-flight writes to reach their replicas once all routers have paused new writes. */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -55,7 +56,7 @@ final class Promotion {
     /** The version under which this router last completed a resync. */
     private long resyncedVersion = -1;
 
-    private boolean responsible;
+    private boolean ownsResync;
     private boolean running;
 
     Promotion(FleetLoop loop, MembershipPublisher publisher, ReplicationMeter meter) {
@@ -66,38 +67,40 @@ final class Promotion {
 
     /** Makes this router responsible for the resync, because it has published a node as joining. */
     void takeOver() {
-        responsible = true;
+        ownsResync = true;
     }
 
     void check(Membership membership) {
-        List<Member> joining = membership.section().members().stream()
+        List<Member> joining = membership.replicationState().members().stream()
                 .filter(Member::isJoining)
                 .toList();
-        long now = loop.nanoTime();
+        long nowNanos = loop.nanoTime();
         if (membership.version() != version) {
             stop();
             version = membership.version();
             pendingProposal = null;
             failures = 0;
-            progressAtNanos = now;
-            responsible &= !joining.isEmpty();
+            progressAtNanos = nowNanos;
+            ownsResync &= !joining.isEmpty();
         }
         boolean awaitsOthers = membership.isInLegacyRecovery()
-                && joining.size() < membership.section().notInSync().size();
+                && joining.size() < membership.replicationState().notInSync().size();
         if ((joining.isEmpty() && !hasKeysToDelete(membership)) || awaitsOthers) {
             return;
         }
         ReplicationScript.Report report =
                 joining.isEmpty() ? null : meter.reports.get(joining.get(0).id());
         if (!joining.isEmpty() && joining.stream().allMatch(member -> member.state() == Member.State.PROMOTING)) {
-            promote(membership, joining, now);
+            promote(membership, joining, nowNanos);
         } else if (pendingProposal != null) {
             pendingProposal.run();
         } else if (report != null && report.progressCounter() != lastProgressCounter) {
             lastProgressCounter = report.progressCounter();
-            progressAtNanos = now;
-        } else if (!running && reachesAll(membership) && (responsible || now - progressAtNanos >= TAKEOVER_NANOS)) {
-            responsible = true;
+            progressAtNanos = nowNanos;
+        } else if (!running
+                && reachesAll(membership)
+                && (ownsResync || nowNanos - progressAtNanos >= TAKEOVER_TIMEOUT_NANOS)) {
+            ownsResync = true;
             resync(membership, joining);
         }
     }
@@ -115,16 +118,17 @@ final class Promotion {
     }
 
     /**
-     * Returns whether an in-sync node still stores keys affected by an outage, which must be deleted under
+     * Returns whether an in-sync node may still store stale copies of lost keys, which must be deleted under
      * {@code lostKeys: miss}.
      */
     private boolean hasKeysToDelete(Membership membership) {
-        Replication section = membership.section();
+        Replication replicationState = membership.replicationState();
         return deletesLostKeys()
                 && membership.revision().next().isEmpty()
-                && section.outages().stream()
+                && replicationState.outages().stream()
                         .flatMap(outage -> outage.unresolved().stream())
-                        .anyMatch(entry -> section.member(entry.id())
+                        .anyMatch(entry -> replicationState
+                                .member(entry.id())
                                 .filter(Member::isInSync)
                                 .isPresent());
     }
@@ -151,11 +155,12 @@ final class Promotion {
 
     private void publishResynced(Membership membership, List<Member> joining, Resync resync) {
         if (joining.isEmpty()) {
-            Replication section =
-                    membership.section().withPromoted(membership.revision().topology(), membership.version() + 1, true);
+            Replication replicationState = membership
+                    .replicationState()
+                    .withPromoted(membership.revision().topology(), membership.version() + 1, true);
             publisher.propose(
                     membership,
-                    section,
+                    replicationState,
                     "keys without an in-sync copy are served again" + describeDeletions(resync),
                     () -> {});
             return;
@@ -163,23 +168,23 @@ final class Promotion {
         publisher.propose(
                 membership,
                 membership
-                        .section()
+                        .replicationState()
                         .withNotInSync(
                                 member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member),
-                names(joining) + " got " + Formatting.plural(resync.keys(), "key")
+                names(joining) + " got " + Formatting.plural(resync.copiedKeys(), "key")
                         + (resync.wasHinted() ? " by hinted handoff" : " by a full resync") + describeDeletions(resync),
                 meter.resyncs::increment);
     }
 
     private static String describeDeletions(Resync resync) {
-        return resync.deleted() == 0
+        return resync.deletedCopies() == 0
                 ? ""
-                : "; deleted " + Formatting.plural(resync.deleted(), "old copy", "old copies") + " of lost keys";
+                : "; deleted " + Formatting.plural(resync.deletedCopies(), "old copy", "old copies") + " of lost keys";
     }
 
     /**
-     * Schedules a retry. A joining node that rejects copies is failed again, because it would also fail client writes
-     * and block other nodes from joining.
+     * Schedules a retry. A joining node that rejects copies is marked out of sync again, because it would also make
+     * client writes fail and block other nodes from joining.
      */
     private void onResyncFailed(Membership membership, List<Member> joining, ReplicationException error) {
         Holder failedHolder = error.holder();
@@ -188,7 +193,7 @@ final class Promotion {
                 && failedHolder.member().isJoining()) {
             publisher.propose(
                     membership,
-                    membership.section().withFailed(failedHolder.member(), membership.version() + 1),
+                    membership.replicationState().withFailed(failedHolder.member(), membership.version() + 1),
                     error.text() + "; it is out of sync again, and will rejoin later",
                     () -> {});
         } else if (publisher.canPropose(membership) && error.kind() != ReplicationException.Kind.NEWER_VERSION) {
@@ -204,8 +209,8 @@ final class Promotion {
                 .allMatch(holder -> !holder.receivesWrites() || membership.isReachable(holder));
     }
 
-    private void retryLater(Membership membership, long nanos) {
-        loop.schedule(nanos, () -> {
+    private void retryLater(Membership membership, long delayNanos) {
+        loop.schedule(delayNanos, () -> {
             if (version == membership.version()) {
                 stop();
             }
@@ -222,11 +227,14 @@ final class Promotion {
         return NodeClient.over(connection);
     }
 
-    /** Ends the promotion hold. This is safe at any time, because the hold only prevents OUTCOMEUNKNOWN errors. */
-    private void promote(Membership membership, List<Member> joining, long now) {
-        if (now - progressAtNanos >= MAX_HOLD_NANOS) {
+    /**
+     * Completes the promotion, which ends the pause of writes. This is safe at any time, because the pause only
+     * prevents OUTCOMEUNKNOWN errors.
+     */
+    private void promote(Membership membership, List<Member> joining, long nowNanos) {
+        if (nowNanos - progressAtNanos >= MAX_PAUSE_NANOS) {
             publishInSync(membership, joining);
-        } else if (responsible && !running) {
+        } else if (ownsResync && !running) {
             running = true;
             awaitRouters(membership, joining);
         }
@@ -252,7 +260,9 @@ final class Promotion {
         boolean deleted = deletesLostKeys() && resyncedVersion == membership.version() - 1;
         publisher.propose(
                 membership,
-                membership.section().withPromoted(membership.revision().topology(), membership.version() + 1, deleted),
+                membership
+                        .replicationState()
+                        .withPromoted(membership.revision().topology(), membership.version() + 1, deleted),
                 names(joining) + (joining.size() == 1 ? " is in sync" : " are in sync"),
                 () -> {});
     }

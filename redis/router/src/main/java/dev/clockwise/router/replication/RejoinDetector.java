@@ -25,16 +25,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes out-of-sync nodes and readmits those that respond (rule K11). A restarted node first gets its new
- * {@link Incarnation} published. All nodes that are ready are then published as joining in one version. Confined to one
- * event loop.
+ * Probes out-of-sync nodes and readmits those that respond (rule K11 in docs/design/replication.md). For a restarted
+ * node, it first publishes the new {@link Incarnation} (an id that changes on each restart or flush). All nodes that
+ * are ready are then published as joining in one version. Confined to one event loop.
  */
 final class RejoinDetector {
 
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final Backoff REJOIN_BACKOFF = Backoff.ofMillis(500, 30_000);
 
-    /** The rejoin delay doubles if a node fails again before it is in sync, or within this time afterward. */
+    /**
+     * Time after a resync during which another failure counts as flapping and doubles the rejoin delay. A failure
+     * during the resync also counts.
+     */
     private static final long FLAP_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final class FailureHistory {
@@ -60,7 +63,7 @@ final class RejoinDetector {
     private final Set<Holder> ready = new LinkedHashSet<>();
     private long version = -1;
 
-    /** {@code onJoined} runs when this router has published a node as joining. */
+    /** Creates a detector. {@code onJoined} runs when this router has published a node as joining. */
     RejoinDetector(Fleet fleet, MembershipPublisher publisher, Runnable onJoined) {
         this.fleet = fleet;
         this.loop = fleet.controlLoop();
@@ -79,7 +82,7 @@ final class RejoinDetector {
         // Only one resync runs at a time.
         boolean mayJoin = membership.revision().next().isEmpty()
                 && (membership.isInLegacyRecovery()
-                        || membership.section().members().stream().noneMatch(Member::isJoining));
+                        || membership.replicationState().members().stream().noneMatch(Member::isJoining));
         for (Holder holder : membership.holders()) {
             FailureHistory history = updateHistory(holder);
             if (history != null
@@ -103,50 +106,52 @@ final class RejoinDetector {
     }
 
     private void publishProbeResults(Membership membership) {
-        Replication section = membership.section();
+        Replication replicationState = membership.replicationState();
         List<String> changes = new ArrayList<>();
         for (Map.Entry<Holder, Incarnation> entry : restarted.entrySet()) {
             String id = entry.getKey().node().id();
-            Incarnation found = entry.getValue();
-            if (section.members().stream().anyMatch(other -> other.incarnation().equals(found.name()))) {
-                publisher.reportProblem(entry.getKey() + " is the server of another node: give it its own");
+            Incarnation incarnation = entry.getValue();
+            if (replicationState.members().stream()
+                    .anyMatch(other -> other.incarnation().equals(incarnation.name()))) {
+                publisher.reportProblem(entry.getKey()
+                        + " points to the same server as another node: use a separate server for each node");
             } else {
-                section = section.withRestarted(id, found.name(), found.previous());
-                boolean empty = section.member(id).orElseThrow().missing() == Member.Missing.ALL;
+                replicationState = replicationState.withRestarted(id, incarnation.name(), incarnation.previous());
+                boolean empty = replicationState.member(id).orElseThrow().missing() == Member.Missing.ALL;
                 changes.add(entry.getKey() + (empty ? " is back, empty" : " has restarted"));
             }
         }
         if (!changes.isEmpty()) {
-            publisher.propose(membership, section, Formatting.list(changes, 3), () -> {});
+            publisher.propose(membership, replicationState, Formatting.list(changes, 3), () -> {});
         } else if (!ready.isEmpty()) {
             for (Holder holder : ready) {
-                section = section.with(holder.member().withState(Member.State.JOINING));
+                replicationState = replicationState.with(holder.member().withState(Member.State.JOINING));
                 changes.add(holder + " is joining");
             }
-            publisher.propose(membership, section, Formatting.list(changes, 3), onJoined);
+            publisher.propose(membership, replicationState, Formatting.list(changes, 3), onJoined);
         }
     }
 
     private @Nullable FailureHistory updateHistory(Holder holder) {
-        long now = loop.nanoTime();
+        long nowNanos = loop.nanoTime();
         boolean outOfSync = !holder.receivesWrites();
         FailureHistory history = histories.get(holder.server());
         if (history == null && outOfSync) {
             history = new FailureHistory();
-            history.changedAtNanos = now - FLAP_WINDOW_NANOS;
+            history.changedAtNanos = nowNanos - FLAP_WINDOW_NANOS;
             histories.put(holder.server(), history);
         }
         if (history != null && history.outOfSync != outOfSync) {
             if (outOfSync) {
-                boolean flapping = !history.inSync || now - history.changedAtNanos < FLAP_WINDOW_NANOS;
+                boolean flapping = !history.inSync || nowNanos - history.changedAtNanos < FLAP_WINDOW_NANOS;
                 history.failures = flapping ? history.failures + 1 : 1;
             }
             history.outOfSync = outOfSync;
-            history.changedAtNanos = now;
+            history.changedAtNanos = nowNanos;
         }
         if (history != null && history.inSync != holder.isInSync()) {
             history.inSync = holder.isInSync();
-            history.changedAtNanos = now;
+            history.changedAtNanos = nowNanos;
         }
         return history;
     }
@@ -155,17 +160,17 @@ final class RejoinDetector {
         NodeConnection connection =
                 loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
         return Incarnation.claim(NodeClient.over(connection), holder.member().incarnation(), loop.random())
-                .whenComplete((found, error) -> connection.close())
-                .thenCompose(found -> {
+                .whenComplete((incarnation, error) -> connection.close())
+                .thenCompose(incarnation -> {
                     if (membership.version() != version) {
                         return CompletableFuture.<Void>completedFuture(null);
-                    } else if (!found.name().equals(holder.member().incarnation())) {
-                        restarted.put(holder, found);
+                    } else if (!incarnation.name().equals(holder.member().incarnation())) {
+                        restarted.put(holder, incarnation);
                     } else if (membership.isReachable(holder)
                             && isUp(holder)
                             && loop.nanoTime() - history.changedAtNanos
                                     >= REJOIN_BACKOFF.delayNanos(history.failures)) {
-                        return checkReadyToJoin(membership, holder, found);
+                        return checkReadyToJoin(membership, holder, incarnation);
                     }
                     return CompletableFuture.<Void>completedFuture(null);
                 });
@@ -176,8 +181,11 @@ final class RejoinDetector {
                 .anyMatch(status -> status.node().id().equals(holder.node().id()) && status.state() == NodeState.UP);
     }
 
-    /** Marks a node as ready if every router can reach it. A router that cannot would fail it over again. */
-    private CompletableFuture<Void> checkReadyToJoin(Membership membership, Holder holder, Incarnation found) {
+    /**
+     * Marks a node as ready if every router can reach it. Otherwise, a router without a connection would fail the node
+     * over again.
+     */
+    private CompletableFuture<Void> checkReadyToJoin(Membership membership, Holder holder, Incarnation incarnation) {
         Holder peer = membership.holders().stream()
                 .filter(other -> other.receivesWrites() && membership.isReachable(other))
                 .findFirst()
@@ -201,8 +209,9 @@ final class RejoinDetector {
                     .map(Map.Entry::getKey)
                     .toList();
             List<String> outdated = routersAtPeer.join().outdated();
-            if (format.join() != found.dumpFormat() && !outdated.isEmpty()) {
-                publisher.reportProblem(holder + " stays out of sync, because its DUMP format is " + found.dumpFormat()
+            if (format.join() != incarnation.dumpFormat() && !outdated.isEmpty()) {
+                publisher.reportProblem(holder + " stays out of sync, because its DUMP format is "
+                        + incarnation.dumpFormat()
                         + " while " + peer + " uses " + format.join() + ", and router " + Formatting.list(outdated, 3)
                         + " runs an older release that cannot copy between them: upgrade or stop that router");
             } else if (!disconnected.isEmpty()) {

@@ -12,8 +12,10 @@ public final class ReplicationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The reason for rejecting a server whose {@link Incarnation} has changed. */
-    public static final String LOST_TEXT = "it has restarted or was flushed, so it may lack keys";
+    /**
+     * The reason for rejecting a server that has restarted or was flushed, as shown by a changed {@link Incarnation}.
+     */
+    public static final String DATA_LOST_REASON = "it has restarted or was flushed, so it may lack keys";
 
     public enum Kind {
         /** The key must be read from the source again, which can be done immediately. */
@@ -22,7 +24,7 @@ public final class ReplicationException extends RuntimeException {
         NEWER_VERSION,
         /** The server has restarted or was flushed. */
         DATA_LOST,
-        /** The server has evicted its replication state. It still has its incarnation, and a router restores the state. */
+        /** The server has evicted its replication state but has not restarted. A router will restore the state. */
         EVICTED,
         /** The server cannot read the {@code DUMP} format of the source. */
         FORMAT,
@@ -68,14 +70,14 @@ public final class ReplicationException extends RuntimeException {
         return new ReplicationException(
                 kind,
                 switch (kind) {
-                    case DATA_LOST -> LOST_TEXT;
+                    case DATA_LOST -> DATA_LOST_REASON;
                     case EVICTED -> "it has evicted its replication state, which a router will restore";
                     default -> Failure.sanitize(error);
                 });
     }
 
-    static ReplicationException lost() {
-        return new ReplicationException(Kind.DATA_LOST, LOST_TEXT);
+    static ReplicationException dataLost() {
+        return new ReplicationException(Kind.DATA_LOST, DATA_LOST_REASON);
     }
 
     /** Unwraps or converts the exception of a failed future. */
@@ -117,7 +119,7 @@ public final class ReplicationException extends RuntimeException {
      * Returns whether the server rejects copies from older versions despite this failure, as if its version had been
      * raised.
      */
-    boolean refusesOlderCopies() {
+    boolean serverRejectsOlderCopies() {
         return kind == Kind.NEWER_VERSION || kind == Kind.EVICTED;
     }
 

@@ -39,7 +39,7 @@ public final class ReplicationMeter {
     }
 
     /** Returns the number of commands rejected because a key was too large. */
-    public long tooLargeRefusals() {
+    public long tooLargeRejections() {
         return tooLarge.sum();
     }
 
@@ -58,15 +58,18 @@ public final class ReplicationMeter {
         return backlogBytes.sum();
     }
 
-    /** Returns the number of hints that a node stores for an out-of-sync node, as of the last poll. */
-    public long hints(String node) {
-        ReplicationScript.Report report = reports.get(node);
+    /**
+     * Returns the number of hints (names of keys that an out-of-sync node has missed) stored on a node, as of the last
+     * poll.
+     */
+    public long hints(String nodeId) {
+        ReplicationScript.Report report = reports.get(nodeId);
         return report == null ? 0 : report.hints();
     }
 
     /** Returns the number of keys that any router's resync has delivered to a joining node, as of the last poll. */
-    public long resyncedKeys(String node) {
-        ReplicationScript.Report report = reports.get(node);
+    public long resyncedKeys(String nodeId) {
+        ReplicationScript.Report report = reports.get(nodeId);
         return report == null ? 0 : report.resyncedKeys();
     }
 

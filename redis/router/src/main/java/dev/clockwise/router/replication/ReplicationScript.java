@@ -39,22 +39,25 @@ public final class ReplicationScript {
 
     private ReplicationScript() {}
 
-    /** Returns the text of the script. Its first line names it in a server's slow log. */
+    /** Returns the text of the script. Its first line identifies the script in a server's slow log. */
     public static String source() {
         return "-- clockwise:replication\n" + LuaSource.load("elements.lua") + LuaSource.load("node.lua");
     }
 
     /**
-     * Checks the incarnation and raises the server's topology version, as required before the first write under that
-     * version (rule K2). Uses EVAL rather than EVALSHA, so that it is certain to run before the commands pipelined
-     * after it.
+     * Checks the server's {@link Incarnation} (an id that changes on each restart or flush) and raises its topology
+     * version. This is required before the first write under that version (rule K2 in docs/design/replication.md). Uses
+     * EVAL rather than EVALSHA, so that the script is certain to run before the commands pipelined after it.
      */
-    public static CompletableFuture<Report> enterVersion(NodeClient client, Membership membership, Holder holder) {
+    public static CompletableFuture<Report> recordVersion(NodeClient client, Membership membership, Holder holder) {
         return eval(client, buildCommand("enter", membership, holder, List.of()))
                 .thenApply(ReplicationScript::parseReport);
     }
 
-    /** Like {@link #enterVersion}, and tells other routers which servers this one cannot reach. */
+    /**
+     * Like {@link #recordVersion}, but also stores the list of servers that this router cannot reach, for other routers
+     * to read.
+     */
     static CompletableFuture<Report> poll(NodeClient client, Membership membership, Holder holder, String router) {
         List<byte[]> arguments = List.of(
                 RespConversions.toArgument(router),
@@ -62,8 +65,8 @@ public final class ReplicationScript {
         return call(client, "poll", membership, holder, arguments).thenApply(ReplicationScript::parseReport);
     }
 
-    /** Returns what the routers have reported in their recent polls. */
-    static CompletableFuture<Value> routers(NodeClient client) {
+    /** Fetches the unreachable servers that each router has reported in its recent polls. */
+    static CompletableFuture<Value> fetchRouterReports(NodeClient client) {
         return evalUnversioned(client, "routers");
     }
 
@@ -75,7 +78,10 @@ public final class ReplicationScript {
         return evalUnversioned(client, "script", sha, wrappedSha);
     }
 
-    /** Returns what {@link #registerScript} has recorded at a server; a null reply if there is nothing. */
+    /**
+     * Fetches the SHA that {@link #registerScript} has recorded on a server. The reply is nil if the script is not
+     * registered.
+     */
     public static CompletableFuture<Value> findScript(NodeClient client, String sha) {
         return client.execute("HGET", ReservedKeys.REPLICATION, "script " + sha);
     }
@@ -109,8 +115,8 @@ public final class ReplicationScript {
 
     /** Runs an operation with EVALSHA. It is resent after a script cache miss, so it may run after later calls. */
     static CompletableFuture<Value> call(
-            NodeClient client, String step, Membership membership, Holder holder, List<byte[]> arguments) {
-        byte[][] command = buildCommand(step, membership, holder, arguments);
+            NodeClient client, String operation, Membership membership, Holder holder, List<byte[]> arguments) {
+        byte[][] command = buildCommand(operation, membership, holder, arguments);
         return client.send(command)
                 .thenCompose(reply ->
                         reply instanceof Value.Error error && error.text().startsWith("NOSCRIPT")
@@ -125,10 +131,18 @@ public final class ReplicationScript {
         return client.send(evalCommand).thenApply(ReplicationException::throwIfError);
     }
 
-    private static byte[][] buildCommand(String step, Membership membership, Holder holder, List<byte[]> arguments) {
+    private static byte[][] buildCommand(
+            String operation, Membership membership, Holder holder, List<byte[]> arguments) {
         String version = Long.toString(membership.version());
         String padded = "0".repeat(VERSION_DIGITS - version.length()) + version;
         return RespConversions.command(
-                EVALSHA, SHA, NO_KEYS, step, holder.member().incarnation(), padded, membership.hintsSince(), arguments);
+                EVALSHA,
+                SHA,
+                NO_KEYS,
+                operation,
+                holder.member().incarnation(),
+                padded,
+                membership.hintsSinceVersion(),
+                arguments);
     }
 }

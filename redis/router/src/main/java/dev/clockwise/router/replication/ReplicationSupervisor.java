@@ -110,7 +110,7 @@ public final class ReplicationSupervisor implements TableWatcher {
             version = membership.version();
             meter.reports
                     .keySet()
-                    .removeIf(id -> membership.section().member(id).isEmpty());
+                    .removeIf(id -> membership.replicationState().member(id).isEmpty());
             newerVersions.values().removeIf(seen -> seen <= version);
             meter.conditions.onNewVersion(
                     membership.holders().stream().map(Holder::server).collect(Collectors.toSet()));

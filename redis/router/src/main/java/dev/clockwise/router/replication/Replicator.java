@@ -34,19 +34,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Replicates the keys written by one event loop's commands. After the commands of an event loop iteration, their keys
  * are read from the primary in one batch and written to the replicas. A command is never resent: after a failure, only
- * its key is read again (rules K2 to K7). Confined to one event loop.
+ * its key is read again (rules K2 to K7 in docs/design/replication.md). Confined to one event loop.
  */
 public final class Replicator implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
 
-    /** Enough attempts for a server that keeps rejecting writes to be failed over. */
+    /**
+     * Maximum number of rejected attempts per key. This leaves enough time to fail over a server that keeps rejecting
+     * writes.
+     */
     private static final int MAX_REJECTIONS = 6;
 
     private static final long MAX_BACKLOG_BYTES = 32 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long BACKGROUND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final CompletableFuture<?> ALREADY_ENTERED = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<?> ALREADY_RECORDED = CompletableFuture.completedFuture(null);
 
     /** Receives exactly one result per key. */
     public interface Callback {
@@ -60,7 +63,7 @@ public final class Replicator implements TableWatcher {
 
     /** The primary, connection protocol and membership under which a command runs. */
     public record WriteContext(
-            Membership membership, Holder primary, RedisProtocol protocol, CompletableFuture<?> versionEntered) {}
+            Membership membership, Holder primary, RedisProtocol protocol, CompletableFuture<?> versionRecorded) {}
 
     /** The keys to read over one connection at the end of the current event loop iteration. */
     private record Batch(WriteContext context, NodeConnection connection, Map<Value.Text, BatchEntry> entries) {}
@@ -72,14 +75,14 @@ public final class Replicator implements TableWatcher {
     private final long maxBacklogBytes;
     private final long timeoutNanos;
     private final ReplicaSet replicaSet = new ReplicaSet();
-    private final Runnable flush = this::flush;
+    private final Runnable flushTask = this::flush;
 
     private final Map<NodeConnection, Batch> batches = new LinkedHashMap<>();
 
-    /** Caches the holder of each node for the current version. */
+    /** Caches the membership entry of each node for the current version. */
     private final IdentityHashMap<Node, Holder> holders = new IdentityHashMap<>();
 
-    private final Set<String> enteredServers = new HashSet<>();
+    private final Set<String> serversAtVersion = new HashSet<>();
     private long version = -1;
 
     private List<PendingCopy> awaitingRetry = new ArrayList<>();
@@ -121,7 +124,7 @@ public final class Replicator implements TableWatcher {
     }
 
     /** Returns a replica of one of these keys that is at its {@code maxmemory}; null if there is none. */
-    public @Nullable Holder fullReplica(Membership membership, List<byte[]> keys) {
+    public @Nullable Holder findFullReplica(Membership membership, List<byte[]> keys) {
         for (int k = 0; k < keys.size() && meter.conditions.isAnyFull(); k++) {
             replicaSet.load(membership, keys.get(k));
             for (int i = 0; i < replicaSet.size(); i++) {
@@ -145,26 +148,26 @@ public final class Replicator implements TableWatcher {
      * Raises the primary's topology version if this is the first write under it (rule K2). Call this just before
      * sending a command on a dedicated connection.
      */
-    public WriteContext enterVersion(NodeConnection connection, Membership membership) {
+    public WriteContext recordVersion(NodeConnection connection, Membership membership) {
         if (membership.version() != version) {
             version = membership.version();
-            enteredServers.clear();
+            serversAtVersion.clear();
             holders.clear();
         }
         Holder primary = holders.computeIfAbsent(
                 connection.node(), node -> Objects.requireNonNull(membership.holderAt(MovingKeys.server(node))));
-        if (enteredServers.contains(primary.server())) {
-            return new WriteContext(membership, primary, connection.protocol(), ALREADY_ENTERED);
+        if (serversAtVersion.contains(primary.server())) {
+            return new WriteContext(membership, primary, connection.protocol(), ALREADY_RECORDED);
         }
-        CompletableFuture<?> versionEntered = ReplicationScript.enterVersion(
+        CompletableFuture<?> versionRecorded = ReplicationScript.recordVersion(
                         NodeClient.over(connection), membership, primary)
                 .handle((report, error) -> {
-                    if (error != null && !ReplicationException.of(error).refusesOlderCopies()) {
+                    if (error != null && !ReplicationException.of(error).serverRejectsOlderCopies()) {
                         throw ReplicationException.withHolder(primary, error);
                     }
-                    return version == membership.version() && enteredServers.add(primary.server());
+                    return version == membership.version() && serversAtVersion.add(primary.server());
                 });
-        return new WriteContext(membership, primary, connection.protocol(), versionEntered);
+        return new WriteContext(membership, primary, connection.protocol(), versionRecorded);
     }
 
     /** Replicates a key of a command that the primary has already answered. */
@@ -182,7 +185,8 @@ public final class Replicator implements TableWatcher {
     }
 
     private PendingCopy newCopy(WriteContext context, byte[] key, Callback callback) {
-        PendingCopy copy = new PendingCopy(key, context, callback, loop.flush().nanoTime() + timeoutNanos);
+        PendingCopy copy =
+                new PendingCopy(key, context, callback, loop.writeBatcher().nanoTime() + timeoutNanos);
         backlogBytes += copy.bytes();
         return copy;
     }
@@ -191,9 +195,9 @@ public final class Replicator implements TableWatcher {
         Batch batch = batches.get(connection);
         if (batch == null || batch.context().membership().version() != membership.version()) {
             Batch older = batch;
-            batch = new Batch(enterVersion(connection, membership), connection, new LinkedHashMap<>());
+            batch = new Batch(recordVersion(connection, membership), connection, new LinkedHashMap<>());
             if (batches.isEmpty()) {
-                loop.flush().beforeFlush(flush);
+                loop.writeBatcher().beforeFlush(flushTask);
             }
             batches.put(connection, batch);
             if (older != null) {
@@ -300,7 +304,7 @@ public final class Replicator implements TableWatcher {
 
     private void complete(PendingCopy copy, int replicas) {
         backlogBytes -= copy.bytes();
-        if (!copy.versionEntered.isDone() || copy.versionEntered.isCompletedExceptionally()) {
+        if (!copy.versionRecorded.isDone() || copy.versionRecorded.isCompletedExceptionally()) {
             failCallback(copy, "its primary did not accept the topology version");
         }
         Callback callback = copy.callback;
@@ -331,19 +335,19 @@ public final class Replicator implements TableWatcher {
     }
 
     /** Schedules a retry, unless one with the same or a shorter delay is already scheduled. */
-    private void scheduleRetry(long nanos) {
-        if (nanos < timerNanos) {
-            timerNanos = nanos;
+    private void scheduleRetry(long delayNanos) {
+        if (delayNanos < timerNanos) {
+            timerNanos = delayNanos;
             long timerId = ++latestTimerId;
             Runnable task = () -> {
                 if (timerId == latestTimerId && !loop.isClosed()) {
                     retry();
                 }
             };
-            if (nanos == 0) {
+            if (delayNanos == 0) {
                 loop.eventLoop().execute(task);
             } else {
-                loop.schedule(nanos, task);
+                loop.schedule(delayNanos, task);
             }
         }
     }
@@ -353,8 +357,8 @@ public final class Replicator implements TableWatcher {
         timerNanos = Long.MAX_VALUE;
         List<PendingCopy> due = awaitingRetry;
         awaitingRetry = new ArrayList<>();
-        long now = loop.nanoTime();
-        due.forEach(copy -> retry(copy, table, now));
+        long nowNanos = loop.nanoTime();
+        due.forEach(copy -> retry(copy, table, nowNanos));
         if (awaitingRetry.stream().anyMatch(copy -> copy.requiredVersion > table.version())) {
             onNewerVersion.run();
         }
@@ -371,7 +375,7 @@ public final class Replicator implements TableWatcher {
      * Retries a copy. The write is acknowledged only if the key's primary has not changed since the command ran (rule
      * K7).
      */
-    private void retry(PendingCopy copy, RoutingTable table, long now) {
+    private void retry(PendingCopy copy, RoutingTable table, long nowNanos) {
         Membership membership = table.membership();
         if (membership == null) {
             completeUnreplicated(copy, table);
@@ -379,15 +383,15 @@ public final class Replicator implements TableWatcher {
         }
         Holder primary = replicaSet.load(membership, copy.key).primary();
         Holder unreachable = replicaSet.firstUnreachable(membership);
-        boolean sameHistory = membership.version() - copy.membership.version() <= 1
-                || replicaSet.hasPrimarySince(copy.membership.version());
-        if (primary == null || !primary.server().equals(copy.primary.server()) || !sameHistory) {
+        boolean primaryUnchanged = membership.version() - copy.membership.version() <= 1
+                || replicaSet.hasSamePrimarySince(copy.membership.version());
+        if (primary == null || !primary.server().equals(copy.primary.server()) || !primaryUnchanged) {
             failCallback(copy, "its primary has changed");
-        } else if (replicaSet.inSync() < loop.options().replication().quorum(replicaSet.copies())) {
+        } else if (replicaSet.inSyncCount() < loop.options().replication().quorum(replicaSet.copyCount())) {
             failCallback(copy, "too few copies are in sync");
         } else if (unreachable != null && !membership.isAwaitingFailover()) {
             failCallback(copy, unreachable + " is down (" + membership.unreachableReason(unreachable) + ")");
-        } else if (now - copy.deadlineNanos > 0) {
+        } else if (nowNanos - copy.deadlineNanos > 0) {
             failCallback(copy, copy.lastError);
         }
         copy.membership = membership;
@@ -396,7 +400,7 @@ public final class Replicator implements TableWatcher {
         } else if (primary == null
                 || unreachable != null
                 || copy.requiredVersion > membership.version()
-                || (copy.rejections > 0 && now - copy.notBeforeNanos < 0)) {
+                || (copy.rejections > 0 && nowNanos - copy.notBeforeNanos < 0)) {
             awaitingRetry.add(copy);
         } else {
             copy.primary = primary;
@@ -405,7 +409,7 @@ public final class Replicator implements TableWatcher {
                 add(batchFor(connection, membership), copy);
             } else {
                 Batch singleKeyBatch =
-                        new Batch(enterVersion(connection, membership), connection, new LinkedHashMap<>());
+                        new Batch(recordVersion(connection, membership), connection, new LinkedHashMap<>());
                 add(singleKeyBatch, copy);
                 transfer(singleKeyBatch);
             }

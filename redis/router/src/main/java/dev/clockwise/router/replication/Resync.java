@@ -22,8 +22,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the keys that rejoining nodes, or the new replicas of a move, may lack (rule K12). It uses hinted handoff if
- * the hints are complete, and scans all keys otherwise.
+ * Copies the keys that rejoining nodes, or the new replicas of a move, may lack (rule K12 in
+ * docs/design/replication.md). If the primaries have complete hints (the names of the keys that a node has missed),
+ * only those keys are copied. Otherwise, all keys are scanned.
  *
  * <p>A resync runs concurrently with client writes; per-key sequence numbers on the targets keep an older copy from
  * overwriting a newer one. Any process may run or repeat a resync. An instance is single-use, and confined to its
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Resync {
 
-    /** Progress reports keep other routers from taking over. */
+    /** Number of scan pages between progress reports. The reports keep other routers from taking over the resync. */
     private static final int PAGES_PER_REPORT = 16;
 
     private static final byte[] HINTS = RespConversions.toArgument(ReservedKeys.REPLICATION + ":hints");
@@ -51,7 +52,7 @@ public final class Resync {
         CompletableFuture<?> afterPage(int keys, long bytes);
     }
 
-    /** How to handle a key whose last in-sync holders are down or have lost their data. */
+    /** How to handle a key whose last in-sync servers are down or have lost their data. */
     public enum OnLoss {
         /** Leaves the key unavailable. */
         KEEP,
@@ -85,22 +86,22 @@ public final class Resync {
     }
 
     /** Returns the number of keys copied so far. Thread-safe. */
-    public long keys() {
+    public long copiedKeys() {
         return keys.get();
     }
 
     /** Returns the number of bytes copied so far. Thread-safe. */
-    public long bytes() {
+    public long copiedBytes() {
         return bytes.get();
     }
 
     /** Returns the number of keys scanned so far. Thread-safe. */
-    public long scanned() {
+    public long scannedKeys() {
         return scanned.get();
     }
 
     /** Returns the number of stale copies of lost keys that were deleted. */
-    long deleted() {
+    long deletedCopies() {
         return deleted;
     }
 
@@ -121,12 +122,14 @@ public final class Resync {
                 .filter(holder ->
                         !holder.isInSync() || membership.revision().next().isPresent() || membership.mayLackCopies())
                 .toList();
-        List<CompletableFuture<ReplicationScript.Report>> entries =
-                live.stream().map(holder -> failFast(enterVersion(holder))).toList();
-        CompletableFuture<?> unused = failFast(Futures.allOf(entries)
-                .thenCompose(entered -> {
-                    hinted = membership.hintsSince() != 0
-                            && entries.stream().allMatch(entry -> entry.join().hintsComplete());
+        List<CompletableFuture<ReplicationScript.Report>> reports =
+                live.stream().map(holder -> failFast(recordVersion(holder))).toList();
+        CompletableFuture<?> unused = failFast(Futures.allOf(reports)
+                .thenCompose(recorded -> {
+                    hinted = membership.hintsSinceVersion() != 0
+                            && reports.stream()
+                                    .allMatch(pendingReport ->
+                                            pendingReport.join().hintsComplete());
                     // Scan the targets' existing keys first; a later scan would also find the newly copied keys.
                     return hinted
                             ? scanAll(live, false)
@@ -137,17 +140,19 @@ public final class Resync {
         return result;
     }
 
-    private CompletableFuture<ReplicationScript.Report> enterVersion(Holder holder) {
-        CompletableFuture<ReplicationScript.Report> entry = Incarnation.verify(clientFor(holder), membership, holder);
+    private CompletableFuture<ReplicationScript.Report> recordVersion(Holder holder) {
+        CompletableFuture<ReplicationScript.Report> pendingReport =
+                Incarnation.verify(clientFor(holder), membership, holder);
         return holder.member().isJoining()
-                ? entry.thenCompose(
+                ? pendingReport.thenCompose(
                         report -> disconnectOldMovers(clientFor(holder)).thenApply(done -> report))
-                : entry;
+                : pendingReport;
     }
 
     /**
-     * Kills the connections of older movers on a joining node (rule M2). Moves skip out-of-sync nodes, so an earlier
-     * mover's cleanup may still be in flight and could delete keys that the node now holds again.
+     * Kills the connections of older movers on a joining node (rule M2 in docs/design/resharding.md). Moves skip
+     * out-of-sync nodes, so an earlier mover's cleanup may still be in flight and could delete keys that the node now
+     * holds again.
      */
     private CompletableFuture<Void> disconnectOldMovers(NodeClient server) {
         return server.clients()
@@ -162,7 +167,7 @@ public final class Resync {
     /** Fails if a server evicted its hints during the scan. */
     private CompletableFuture<Void> requireHints(List<Holder> live) {
         return Futures.allOf(live.stream()
-                .map(holder -> ReplicationScript.enterVersion(clientFor(holder), membership, holder)
+                .map(holder -> ReplicationScript.recordVersion(clientFor(holder), membership, holder)
                         .thenAccept(report -> {
                             if (!report.hintsComplete()) {
                                 throw new ReplicationException(
@@ -220,12 +225,12 @@ public final class Resync {
             int index = replicaSet.load(membership, key).indexOf(holder);
             Holder source = source();
             boolean isSource = source != null && source.server().equals(holder.server());
-            boolean wanted = asTarget
+            boolean shouldCopy = asTarget
                     ? index >= 0 && !isSource && replicaSet.needsResync(index)
                     : isSource
                             && IntStream.range(0, replicaSet.size())
                                     .anyMatch(i -> i != index && replicaSet.needsResync(i));
-            if (wanted && !ReservedKeys.contains(key)) {
+            if (shouldCopy && !ReservedKeys.contains(key)) {
                 toCopy.add(key);
             }
         }
@@ -260,8 +265,8 @@ public final class Resync {
                 ? CompletableFuture.completedFuture(null)
                 : Futures.allOf(membership.holders().stream()
                         .filter(holder -> holder.member().isJoining())
-                        .map(holder ->
-                                ReplicationScript.reportResyncProgress(clientFor(holder), membership, holder, keys()))
+                        .map(holder -> ReplicationScript.reportResyncProgress(
+                                clientFor(holder), membership, holder, copiedKeys()))
                         .toList());
     }
 
@@ -304,7 +309,7 @@ public final class Resync {
 
     private static final class KeyCopy extends Transfer.Item {
 
-        /** Negative if the key must be retried. */
+        /** Completes with the number of bytes copied, or with a negative value if the key must be retried. */
         final CompletableFuture<Integer> size = new CompletableFuture<>();
 
         KeyCopy(byte[] key) {

@@ -19,15 +19,18 @@ import java.util.stream.Collectors;
  * @param outdated the routers of release 1.0, recognized by not reporting reachability
  */
 public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable, List<String> outdated) {
-    /** A router of the current release has polled by the time its connection reaches this age. */
+    /** Connection age by which a router of the current release has sent its first poll. */
     private static final int FIRST_POLL_SECONDS = 2;
 
-    /** Filters out dead routers, whose connections a server keeps for minutes. Live routers poll every second. */
+    /**
+     * Idle time after which a router is considered dead. Live routers poll every second, whereas a server keeps dead
+     * connections for minutes.
+     */
     private static final int MAX_IDLE_SECONDS = 3;
 
     /** Fetches the list from a server. */
     public static CompletableFuture<RouterList> fetch(NodeClient client) {
-        return connections(client).thenCombine(ReplicationScript.routers(client), (connections, reports) -> {
+        return connections(client).thenCombine(ReplicationScript.fetchRouterReports(client), (connections, reports) -> {
             Map<String, List<String>> unreachable = new HashMap<>();
             for (Value report : ((Value.Values) reports).values()) {
                 List<Value> parts = ((Value.Values) report).values();
@@ -66,7 +69,7 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     }
 
     /** Returns the routers that report that they reach a server. */
-    List<String> reaching(String server) {
+    List<String> routersThatReach(String server) {
         return versions.keySet().stream()
                 .filter(router ->
                         !unreachable.getOrDefault(router, List.of(server)).contains(server))

@@ -46,7 +46,7 @@ public final class ScriptCatalog {
     private final Map<String, Miss> misses = new LinkedHashMap<>();
     private long bytes;
 
-    /** Returns the wrapped form of a script, and remembers it. */
+    /** Returns the wrapped form of a script, and caches it. */
     public Wrapped wrap(byte[] script) {
         String clientSha = Sha1.hex(script);
         Wrapped wrapped = find(clientSha);
@@ -62,7 +62,7 @@ public final class ScriptCatalog {
         return scripts.get(clientSha);
     }
 
-    /** Remembers a wrapped script. */
+    /** Caches a wrapped script. */
     public synchronized void add(Wrapped wrapped) {
         Wrapped replaced = scripts.put(wrapped.clientSha(), wrapped);
         bytes += wrapped.text().length - (replaced == null ? 0 : replaced.text().length);
@@ -74,7 +74,7 @@ public final class ScriptCatalog {
         }
     }
 
-    /** Returns whether the servers should be asked if another router has registered this SHA. */
+    /** Returns whether to look up this SHA on the servers, where another router may have registered it. */
     public synchronized boolean needsLookup(String clientSha, long nowNanos) {
         Miss miss = misses.get(clientSha);
         return !scripts.containsKey(clientSha)
@@ -84,7 +84,7 @@ public final class ScriptCatalog {
     }
 
     /** Records that this SHA is not registered on any server. */
-    public synchronized void lookupFailed(String clientSha, long nowNanos) {
+    public synchronized void recordMiss(String clientSha, long nowNanos) {
         misses.computeIfAbsent(clientSha, unused -> new Miss(nowNanos)).lastLookupNanos = nowNanos;
         if (misses.size() > MAX_SCRIPTS) {
             misses.remove(misses.keySet().iterator().next());
@@ -92,9 +92,9 @@ public final class ScriptCatalog {
     }
 
     /**
-     * Returns the SHA to send instead of the client's. For an unknown script, this is a SHA that causes NOSCRIPT.
-     * Returns null if clients still have not sent the text after that; the script must then run unwrapped, or it would
-     * fail permanently.
+     * Returns the SHA to send in place of the client's SHA. For an unknown script, returns a SHA that causes NOSCRIPT.
+     * Returns null if no client has sent the text within {@link #NOSCRIPT_NANOS}; the script must then run unwrapped,
+     * or it would fail permanently.
      */
     public synchronized @Nullable String resolve(String clientSha, long nowNanos) {
         Wrapped wrapped = scripts.get(clientSha);

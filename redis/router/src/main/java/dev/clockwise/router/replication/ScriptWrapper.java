@@ -24,14 +24,17 @@ public final class ScriptWrapper {
 
     private static final byte[] TOKEN_BYTES = TOKEN.getBytes(ISO_8859_1);
 
-    /** The client's SHA, the number of the script's last line, the line of an error, and the keys in percent-encoding. */
+    /**
+     * Matches a report: the client's SHA, the number of the script's last line, the line of an error, and the
+     * percent-encoded keys.
+     */
     private static final Pattern REPORT = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([^;]*+);");
 
     private static final Pattern SHA_IN_ERROR = Pattern.compile("(?<=script: |call to f_)[0-9a-f]{40}");
     private static final Pattern LINE_IN_ERROR = Pattern.compile("(?<=user_script: ?)\\d{1,9}");
     private static final Pattern SHEBANG = Pattern.compile("#![^\n]*\n");
 
-    /** Comments, strings and words. A {@code return} counts only if it is matched as a whole word. */
+    /** Matches Lua comments, strings and identifiers, so that {@code return} is recognized only as a keyword. */
     private static final Pattern LUA_TOKEN = Pattern.compile(
             "(?:--)?\\[(=*)\\[.*?\\]\\1\\]|--[^\r\n]*+|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|\\w++",
             Pattern.DOTALL);
@@ -51,12 +54,12 @@ public final class ScriptWrapper {
         for (Matcher token = LUA_TOKEN.matcher(text).region(copied, text.length()); token.find(); ) {
             if (token.group().equals("return")) {
                 String before = text.substring(copied, token.start());
-                line += lineEnds(before);
+                line += countLineEnds(before);
                 out.append(before).append(" __line=").append(line).append(' ');
                 copied = token.start();
             }
         }
-        line += lineEnds(text.substring(copied));
+        line += countLineEnds(text.substring(copied));
         return out.append(text, copied, text.length())
                 .append(" \nend local __sha, __lines = '" + sha + "', " + line + "\n")
                 .append(SUFFIX)
@@ -64,11 +67,11 @@ public final class ScriptWrapper {
                 .getBytes(ISO_8859_1);
     }
 
-    private static int lineEnds(String text) {
+    private static int countLineEnds(String text) {
         return (int) LINE_END.matcher(text).results().count();
     }
 
-    /** Returns the argument that must follow the client's own. */
+    /** Returns the extra argument to append to the client's script arguments. */
     public static String lastArgument(boolean replicaIsFull) {
         return TOKEN + (replicaIsFull ? '1' : '0');
     }

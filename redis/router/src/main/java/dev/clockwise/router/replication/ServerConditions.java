@@ -11,8 +11,8 @@ final class ServerConditions {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConditions.class);
 
     /**
-     * Limits the warning to once per server and version, because a server at its limit alternates between full and not
-     * full.
+     * The servers already logged as full under this topology version. A server at its limit alternates between full and
+     * not full, and would flood the log.
      */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
@@ -37,11 +37,11 @@ final class ServerConditions {
         return full.contains(holder.server());
     }
 
-    void useElements(Holder source) {
+    void enableElementCopy(Holder source) {
         copiedByElements.add(source.server());
     }
 
-    boolean needsElements(Holder source) {
+    boolean needsElementCopy(Holder source) {
         return copiedByElements.contains(source.server());
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies a batch of keys from a source to their replicas. The keys are read together with an increasing sequence
  * number, and a replica applies a key only if that number is newer than the last one it saw for the key (rules K3 and
- * K4). Single-use, and confined to one event loop.
+ * K4 in docs/design/replication.md). Single-use, and confined to one event loop.
  */
 final class Transfer {
 
@@ -98,7 +98,7 @@ final class Transfer {
         this.replicaSet = replicaSet;
         this.resyncOnly = resyncOnly;
         this.conditions = conditions;
-        this.byElements = conditions.needsElements(source);
+        this.byElements = conditions.needsElementCopy(source);
     }
 
     /** Reads distinct keys from the source and writes them to their targets. */
@@ -111,14 +111,15 @@ final class Transfer {
 
     private void readFromSource(NodeClient sourceClient, List<? extends Item> unordered) {
         List<Item> items = new ArrayList<>(unordered);
-        int hinted = 0;
-        for (int i = 0; membership.hintsSince() != 0 && i < items.size(); i++) {
+        int hintCount = 0;
+        for (int i = 0; membership.hintsSinceVersion() != 0 && i < items.size(); i++) {
             if (replicaSet.load(membership, items.get(i).key).needsHint()) {
-                Collections.swap(items, i, hinted++); // the script records the leading keys as hints (rule K10)
+                Collections.swap(
+                        items, i, hintCount++); // the script records the leading keys for hinted handoff (rule K10)
             }
         }
         List<byte[]> arguments = new ArrayList<>(1 + items.size());
-        arguments.add(RespConversions.toArgument(hinted));
+        arguments.add(RespConversions.toArgument(hintCount));
         items.forEach(item -> arguments.add(item.key));
         CompletableFuture<?> unused = ReplicationScript.call(
                         sourceClient, byElements ? "take-elements" : "take", membership, source, arguments)
@@ -215,7 +216,7 @@ final class Transfer {
         if (ReplicationException.of(error).kind() != ReplicationException.Kind.FORMAT) {
             return error;
         }
-        conditions.useElements(source);
+        conditions.enableElementCopy(source);
         return byElements
                 ? new ReplicationException(
                         ReplicationException.Kind.REFUSED,

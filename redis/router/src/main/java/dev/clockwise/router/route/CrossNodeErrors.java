@@ -44,7 +44,7 @@ public final class CrossNodeErrors {
     /** Lists the first keys of a request, each followed by its location. */
     public static String listKeys(Request request, KeyPositions keys, IntFunction<String> location) {
         return IntStream.range(0, Math.min(MAX_LISTED_KEYS, keys.size()))
-                .mapToObj(i -> formatKey(request, keys.argument(i)) + location.apply(i))
+                .mapToObj(i -> formatKey(request, keys.argumentIndex(i)) + location.apply(i))
                 .collect(Collectors.joining(
                         ", ",
                         "",

@@ -18,9 +18,9 @@ public enum HealthCause {
     WRITE_QUORUM,
     /** A replica is not in sync, or a replica of a Redis Cluster has failed. */
     REPLICA_OUT_OF_SYNC,
-    /** A move holds keys past its deadline. */
+    /** A move has kept commands paused past its deadline. */
     MOVE_STUCK,
-    /** The router cannot read, or has refused, the current topology. */
+    /** The router cannot read, or has rejected, the current topology. */
     STALE_TOPOLOGY,
     /** Slots of a Redis Cluster have no owner with an address. */
     UNCOVERED_SLOTS,

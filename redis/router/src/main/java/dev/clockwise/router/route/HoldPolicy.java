@@ -23,8 +23,8 @@ public final class HoldPolicy implements KeyPolicy {
     }
 
     @Override
-    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
-        return !(table.holds() && table.moves(key, length)) && delegate.ownerServes(table, owner, key, length);
+    public boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length) {
+        return !(table.holds() && table.moves(key, length)) && delegate.isServedByOwner(table, owner, key, length);
     }
 
     @Override

@@ -23,7 +23,7 @@ public interface KeyPolicy {
      * Returns whether the owner serves the key in the first {@code length} bytes of an array without special handling.
      * Called for every key, so it must not allocate.
      */
-    boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length);
+    boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length);
 
     /**
      * Routes a key that needs special handling. Must have no side effects, because another key of the command may still

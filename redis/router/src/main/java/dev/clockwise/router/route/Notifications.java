@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class Notifications {
 
     /**
-     * Just before the cutover, the mover publishes the hold's version to this channel on every source and target. The
-     * message separates notifications caused by copying from those after the cutover.
+     * The channel on which the mover publishes the current topology version just before the cutover, on every source
+     * and target. The message separates notifications caused by copying from those after the cutover.
      */
     public static final String CUTOVER_CHANNEL = "clockwise:switch";
 
@@ -25,7 +25,7 @@ public final class Notifications {
     private Notifications() {}
 
     /** Returns whether a channel carries keyspace notifications. */
-    public static boolean isChannel(String channel) {
+    public static boolean isKeyspaceChannel(String channel) {
         return channel.startsWith("__") && CHANNEL.matcher(channel).lookingAt();
     }
 

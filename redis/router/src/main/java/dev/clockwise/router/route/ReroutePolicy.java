@@ -74,7 +74,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     }
 
     @Override
-    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+    public boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length) {
         return !table.isRerouting() || !(table.isOut(owner) || table.isReturning(owner));
     }
 
@@ -241,7 +241,10 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
                 });
     }
 
-    /** Deletes rerouted keys on the given fallbacks, and then handles any other fallback that has some. */
+    /**
+     * Deletes rerouted keys on the given fallback nodes, and then deletes or defers the keys on all other fallback
+     * nodes.
+     */
     private CompletableFuture<Void> deleteOnFallbacks(Fleet fleet, ReroutedWrites writes, List<Node> fallbacks) {
         FleetLoop controlLoop = fleet.controlLoop();
         return Futures.allOf(fallbacks.stream()

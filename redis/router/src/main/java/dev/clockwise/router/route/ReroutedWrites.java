@@ -162,7 +162,10 @@ final class ReroutedWrites {
                 : delete(loop.connectionTo(fallback), written(Set.of(fallback.id())));
     }
 
-    /** Returns the failure for a delete during a cutover, when the mover would miss it. */
+    /**
+     * Returns a failed future for a delete that is attempted during a cutover, because the mover would not see that
+     * delete.
+     */
     private static CompletableFuture<Void> cutoverInProgress() {
         return CompletableFuture.failedFuture(new IllegalStateException("a resharding cutover is in progress"));
     }
@@ -182,9 +185,9 @@ final class ReroutedWrites {
         }
         List<CompletableFuture<Void>> deleted = new ArrayList<>();
         byOwner.forEach((owner, ownerKeys) -> deleted.add(delete(loop.connectionTo(owner), ownerKeys)));
-        boolean unknown = hasOverflowed();
+        boolean hasUntrackedKeys = hasOverflowed();
         CompletableFuture<?> unused = Futures.allOf(deleted).whenComplete((done, error) -> {
-            if (unknown || error != null) {
+            if (hasUntrackedKeys || error != null) {
                 LOG.warn("keys moved while fallback nodes served them, and not all could be deleted: their new"
                         + " owners may serve stale values; flush those nodes");
             }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class RoutePlanner {
     /** The error for a key that has no owner. */
-    public static final String NO_OWNER =
+    public static final String NO_OWNER_ERROR =
             "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
 
     private final FleetLoop loop;
@@ -66,25 +66,25 @@ public class RoutePlanner {
 
     /** The fast path: returns the owner of a single-key request, or null if the request needs a {@link #plan}. */
     public final @Nullable Node singleKeyOwner(CommandSpec spec, Request request) {
-        int argument = spec.onlyKey();
+        int argument = spec.singleKeyIndex();
         if (argument == 0) {
             return null;
         }
-        byte[] key = key(request, argument);
+        byte[] key = readKey(request, argument);
         Node owner = requireOwner(table.placement().owner(key, 0, request.length(argument)));
-        return policy.ownerServes(table, owner, key, request.length(argument)) ? owner : null;
+        return policy.isServedByOwner(table, owner, key, request.length(argument)) ? owner : null;
     }
 
     /** Splits a request into parts. The caller keeps its reference to the request. */
     public final RoutePlan plan(CommandSpec spec, Request request) {
         if (spec.routingMode() == RoutingMode.EVERY) {
             return new RoutePlan(
-                    everyNode().stream()
+                    allNodes().stream()
                             .map(node -> unsplitPart(node, request, List.of()))
                             .toList(),
                     spec.aggregation());
         }
-        boolean plainRead = spec.kind() == CommandKind.READ && !needsConfirmation(spec);
+        boolean plainRead = spec.kind() == CommandKind.READ && !requiresReplication(spec);
         return plan(spec, request, routes(spec, request, plainRead ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE), rule);
     }
 
@@ -99,8 +99,11 @@ public class RoutePlanner {
         return new RoutePlan(List.of(unsplitPart(node, request, routes)), ReplyAggregation.NONE);
     }
 
-    /** Returns whether other nodes must confirm the result of a command. Such a command is neither cached nor rerouted. */
-    public boolean needsConfirmation(CommandSpec spec) {
+    /**
+     * Returns whether the command's keys must be copied to replicas. Such a command is never served from the near cache
+     * or by a replica.
+     */
+    public boolean requiresReplication(CommandSpec spec) {
         return false;
     }
 
@@ -167,10 +170,15 @@ public class RoutePlanner {
         return broadcastsMessages() && spec.name().equals("publish");
     }
 
-    /** Refuses a command that may not share a transaction with this key, even if both are at one node. */
+    /**
+     * Rejects a command that may not share a transaction with {@code firstKey}, even if its keys are on the same node.
+     */
     public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
 
-    /** Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node, which may be a stray key. */
+    /**
+     * Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node. Keys that the node does not serve
+     * are hidden.
+     */
     public boolean isListed(Node node, byte[] key) {
         return serves(node, key, KeyPolicy.Use.READ);
     }
@@ -187,10 +195,13 @@ public class RoutePlanner {
             routes.add(requireServed(
                     policy.route(table, requireOwner(table.placement().owner(key)), key, KeyPolicy.Use.PINNED)));
         }
-        return areAtOneNode(routes) ? routes.get(0).node() : null;
+        return areOnSameNode(routes) ? routes.get(0).node() : null;
     }
 
-    /** Holds a command that may touch any key while a cutover is in progress. */
+    /**
+     * Throws {@link HeldException} if a cutover is in progress, or {@link RefusedException} if it is overdue. Used for
+     * commands that may access any key.
+     */
     public final void holdDuringCutover() {
         if (table.isSwitching()) {
             throw table.isOverdue() ? new RefusedException(HoldPolicy.OVERDUE_ERROR) : new HeldException();
@@ -211,7 +222,7 @@ public class RoutePlanner {
     /** Returns the node that currently serves a key, or {@link Node#NONE}. Thread-safe. */
     public static Node servingNode(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
         Node owner = table.placement().owner(key);
-        if (owner.isNone() || policy.ownerServes(table, owner, key, key.length)) {
+        if (owner.isNone() || policy.isServedByOwner(table, owner, key, key.length)) {
             return owner;
         }
         return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
@@ -236,7 +247,7 @@ public class RoutePlanner {
         findKeys(spec, request);
         List<byte[]> copies = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            copies.add(copy(request, keys.argument(i)));
+            copies.add(copyArgument(request, keys.argumentIndex(i)));
         }
         return copies;
     }
@@ -251,7 +262,7 @@ public class RoutePlanner {
     }
 
     /** Returns the node that currently serves a key's reads, or {@link Node#NONE}. */
-    public final Node reader(byte[] key) {
+    public final Node selectReadNode(byte[] key) {
         return servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
@@ -261,23 +272,24 @@ public class RoutePlanner {
     }
 
     /** Returns all nodes that serve keys, or throws if there is none. */
-    public List<Node> everyNode() {
+    public List<Node> allNodes() {
         if (table.active().isEmpty()) {
-            throw new RefusedException(NO_OWNER);
+            throw new RefusedException(NO_OWNER_ERROR);
         }
 
         return table.serving();
     }
 
-    /** Like {@link #everyNode}, for a command that must reach every key. */
+    /** Like {@link #allNodes}, for a command that must reach every key. */
     public List<Node> nodesWithAllKeys() {
 
-        return everyNode();
+        return allNodes();
     }
 
     protected final void findKeys(CommandSpec spec, Request request) {
-        int unused =
-                spec.routingMode() == RoutingMode.CHANNEL ? spec.channels(request, keys) : spec.keys(request, keys);
+        int unused = spec.routingMode() == RoutingMode.CHANNEL
+                ? spec.findChannels(request, keys)
+                : spec.findKeys(request, keys);
         String error = keys.error();
         if (error != null) {
             throw new RefusedException(error);
@@ -295,13 +307,14 @@ public class RoutePlanner {
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            byte[] key = key(request, keys.argument(i));
-            int length = request.length(keys.argument(i));
+            byte[] key = readKey(request, keys.argumentIndex(i));
+            int length = request.length(keys.argumentIndex(i));
             Node owner = requireOwner(table.placement().owner(key, 0, length));
             routes.add(
-                    policy.ownerServes(table, owner, key, length)
+                    policy.isServedByOwner(table, owner, key, length)
                             ? new Route.To(owner, null)
-                            : requireServed(policy.route(table, owner, copy(request, keys.argument(i)), use)));
+                            : requireServed(
+                                    policy.route(table, owner, copyArgument(request, keys.argumentIndex(i)), use)));
         }
         return routes;
     }
@@ -312,9 +325,9 @@ public class RoutePlanner {
      */
     public final Node channelNode(CommandSpec spec, Request request) {
         findKeys(spec, request);
-        byte[] channel = copy(request, keys.argument(0));
+        byte[] channel = copyArgument(request, keys.argumentIndex(0));
         byte[] key = spec.name().equals("publish")
-                ? Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copy(request, 2))
+                ? Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copyArgument(request, 2))
                 : null;
         return ownerOf(table, key == null ? channel : key);
     }
@@ -327,7 +340,7 @@ public class RoutePlanner {
     }
 
     /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
-    protected final byte[] key(Request request, int argument) {
+    protected final byte[] readKey(Request request, int argument) {
         int length = request.length(argument);
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
@@ -342,16 +355,16 @@ public class RoutePlanner {
 
     private static Node requireOwner(Node node) {
         if (node.isNone()) {
-            throw new RefusedException(NO_OWNER);
+            throw new RefusedException(NO_OWNER_ERROR);
         }
         return node;
     }
 
-    /** Refuses a request whose keys may not be used in one command. */
+    /** Rejects a request whose keys may not be used in one command. */
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
         if (routes.size() > 1
-                && !(areAtOneNode(routes)
-                        && (keyRule == MultiKeyRule.SAME_NODE || table.active().size() == 1 || haveOneTag(request)))) {
+                && !(areOnSameNode(routes)
+                        && (keyRule == MultiKeyRule.SAME_NODE || table.active().size() == 1 || haveSameTag(request)))) {
             throw CrossNodeErrors.inCommand(
                     table,
                     spec,
@@ -361,7 +374,7 @@ public class RoutePlanner {
         }
     }
 
-    private static boolean areAtOneNode(List<Route.To> routes) {
+    private static boolean areOnSameNode(List<Route.To> routes) {
         for (Route.To route : routes) {
             if (!route.node().equals(routes.get(0).node())) {
                 return false;
@@ -370,10 +383,10 @@ public class RoutePlanner {
         return true;
     }
 
-    private boolean haveOneTag(Request request) {
-        byte[] first = hashedPart(copy(request, keys.argument(0)));
+    private boolean haveSameTag(Request request) {
+        byte[] first = hashedPart(copyArgument(request, keys.argumentIndex(0)));
         return IntStream.range(1, keys.size())
-                .allMatch(i -> Arrays.equals(first, hashedPart(copy(request, keys.argument(i)))));
+                .allMatch(i -> Arrays.equals(first, hashedPart(copyArgument(request, keys.argumentIndex(i)))));
     }
 
     private byte[] hashedPart(byte[] key) {
@@ -386,15 +399,15 @@ public class RoutePlanner {
 
     /** Returns whether the keys of the current request are in one {@link #group}. */
     protected boolean areInOneGroup(Request request, List<Route.To> routes) {
-        return areAtOneNode(routes);
+        return areOnSameNode(routes);
     }
 
     /** Returns the group of the current request's key at an index. A command such as MGET is split into one part for each group. */
-    protected Object group(Request request, int key, Node node) {
+    protected Object group(Request request, int keyIndex, Node node) {
         return node.id();
     }
 
-    /** Returns what errors call the groups, in the plural. */
+    /** Returns the plural noun for the groups in error messages. */
     protected String groupName() {
         return "nodes";
     }
@@ -418,13 +431,13 @@ public class RoutePlanner {
             List<Route.To> groupRoutes = new ArrayList<>(groupKeys.size());
             ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(32 + 64 * groupKeys.size());
             RespWriter out = new RespWriter(frame, RespWriter.RESP2)
-                    .array(1 + spec.step() * groupKeys.size())
-                    .blob(request.argument(0));
+                    .array(1 + spec.keyStep() * groupKeys.size())
+                    .bulkString(request.argument(0));
             for (int key : groupKeys) {
                 partOfKey[key] = parts.size();
                 groupRoutes.add(routes.get(key));
-                for (int i = 0; i < spec.step(); i++) {
-                    out.blob(request.argument(keys.argument(key) + i));
+                for (int i = 0; i < spec.keyStep(); i++) {
+                    out.bulkString(request.argument(keys.argumentIndex(key) + i));
                 }
             }
             parts.add(part(groupRoutes.get(0).node(), frame, groupRoutes));
@@ -446,11 +459,11 @@ public class RoutePlanner {
         return new RoutePlan.Part(node, frame, followUps);
     }
 
-    private static byte[] copy(Request request, int argument) {
+    private static byte[] copyArgument(Request request, int argument) {
         return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
     }
 
-    /** Refuses SELECT of any database other than 0. */
+    /** Rejects SELECT of any database other than 0. */
     public static void requireDatabaseZero(Request select) {
         if (!select.argumentEquals(1, "0")) {
             throw new RefusedException("ERR SELECT is allowed for database 0 only: use /0 and a key prefix");

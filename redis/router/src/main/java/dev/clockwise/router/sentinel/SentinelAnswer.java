@@ -36,14 +36,14 @@ record SentinelAnswer(
                         || !Collections.disjoint(groupServers, other.groupServers));
     }
 
-    /** Returns the number of answers that agree with this one, or have only missed its failover. */
+    /** Returns the number of answers that agree with this answer or are superseded by it. */
     long votesIn(List<SentinelAnswer> answers) {
         return answers.stream()
                 .filter(other -> agreesWith(other) || supersedes(other))
                 .count();
     }
 
-    /** Returns the answer with the most votes; empty if there is none, or if another primary has as many. */
+    /** Returns the answer with the most votes, or empty if there are no answers or two primaries are tied. */
     static Optional<SentinelAnswer> elect(List<SentinelAnswer> answers) {
         return answers.stream()
                 .max(Comparator.comparingLong(answer -> answer.votesIn(answers)))

@@ -38,15 +38,18 @@ final class SentinelGroup implements PrimaryTracker {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MIN_QUERY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long STRAGGLER_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * If a majority reports another primary with an old epoch for this many polls, the Sentinels are assumed to have
-     * been reconfigured.
+     * Number of consecutive polls in which a majority must report another primary with an old epoch before the router
+     * assumes that the Sentinels were reconfigured.
      */
     private static final int RESET_ROUNDS = 5;
 
-    /** After a failover the Sentinels need about two seconds to agree, so a shorter disagreement is not reported. */
+    /**
+     * Number of consecutive polls before a disagreement is reported. After a failover, the Sentinels need about two
+     * seconds to agree.
+     */
     private static final int DISAGREEMENT_ROUNDS = 4;
 
     private final SentinelAddress address;
@@ -65,8 +68,8 @@ final class SentinelGroup implements PrimaryTracker {
 
     private volatile @Nullable Server primary;
     private boolean polling;
-    private boolean held;
-    private long latestHoldId;
+    private boolean paused;
+    private long latestPauseId;
 
     private long queriedAtNanos;
     private int outvotedRounds;
@@ -92,7 +95,7 @@ final class SentinelGroup implements PrimaryTracker {
             polling = true;
             pollLater();
         }
-        return held;
+        return paused;
     }
 
     @Override
@@ -132,7 +135,7 @@ final class SentinelGroup implements PrimaryTracker {
         return CompletableFuture.completedFuture(known);
     }
 
-    /** Waits for all Sentinels, but only briefly once a majority agrees. */
+    /** Discovers the primary. Waits for all Sentinels to reply, but only briefly once a majority agrees. */
     private CompletableFuture<Server> discover() {
         Server known = primary;
         if (known != null) {
@@ -188,14 +191,14 @@ final class SentinelGroup implements PrimaryTracker {
                 .map(answer -> answer.handle((none, error) -> error).join())
                 .toList();
         int bestIndex = IntStream.range(0, links.size())
-                .filter(i -> SentinelLink.isRefusal(problems.get(i)))
+                .filter(i -> SentinelLink.isRejection(problems.get(i)))
                 .findFirst()
                 .orElse(0);
         return links.get(bestIndex).describeFailure(problems.get(bestIndex));
     }
 
-    private void schedule(long nanos, Runnable task) {
-        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
+    private void schedule(long delayNanos, Runnable task) {
+        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void pollLater() {
@@ -203,7 +206,7 @@ final class SentinelGroup implements PrimaryTracker {
             if (!stopIfUnused()) {
                 pollLater();
                 if (primary != null) {
-                    tallyRound(queryAll());
+                    evaluatePoll(queryAll());
                 }
             }
         });
@@ -232,7 +235,7 @@ final class SentinelGroup implements PrimaryTracker {
             CompletableFuture<?> unused = answers.get(i).whenComplete((answer, error) -> {
                 if (error == null) {
                     onSentinelReply(link);
-                    consider(answer);
+                    applyAnswer(answer);
                 } else if (!isUnused() && unreachable.put(link, link.describeFailure(error)) == null) {
                     LOG.warn(
                             "a Sentinel of {} cannot be queried, so a failover can lose writes: {}",
@@ -259,12 +262,12 @@ final class SentinelGroup implements PrimaryTracker {
         }
     }
 
-    private void consider(SentinelAnswer answer) {
+    private void applyAnswer(SentinelAnswer answer) {
         SentinelAnswer current = followed;
         if (current != null && answer.supersedes(current)) {
             follow(answer);
         } else if (current != null && answer.agreesWith(current)) {
-            followed = answer; // it has the current replicas
+            followed = answer; // refreshes the list of replicas
         }
     }
 
@@ -273,7 +276,7 @@ final class SentinelGroup implements PrimaryTracker {
         adopt(answer.primary());
     }
 
-    private void tallyRound(List<CompletableFuture<SentinelAnswer>> answers) {
+    private void evaluatePoll(List<CompletableFuture<SentinelAnswer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, error) -> {
                     List<SentinelAnswer> received = received(answers);
@@ -298,7 +301,10 @@ final class SentinelGroup implements PrimaryTracker {
                                 other.agreesWith(answer) && other.primary().equals(primary));
     }
 
-    /** Reports Sentinels that have differed from each other, or from the router, for this many rounds. */
+    /**
+     * Reports a disagreement once the Sentinels have differed from each other, or from the router, for
+     * {@code minRounds} polls.
+     */
     private void recordDisagreement(List<SentinelAnswer> answers, int minRounds) {
         if (answers.stream()
                 .allMatch(answer -> answer.namesSamePrimary(followed == null ? answers.get(0) : followed))) {
@@ -327,9 +333,9 @@ final class SentinelGroup implements PrimaryTracker {
             queryAll();
         } else if (text.startsWith("master " + address.name() + " ")) {
             if (channel.equals("+failover-state-select-slave")) {
-                beginHold();
+                startPause();
             } else if (channel.startsWith("-failover-abort-")) {
-                endHold(latestHoldId);
+                endPause(latestPauseId);
             }
         } else if (channel.equals(SUBSCRIBE_REJECTED_EVENT) && !warned) {
             warned = true;
@@ -339,20 +345,20 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     /**
-     * Pauses commands, because the old primary keeps acknowledging writes for about a second that its successor will
-     * not receive.
+     * Pauses commands during a failover. For about a second, the old primary would acknowledge writes that the new
+     * primary never receives.
      */
-    private synchronized void beginHold() {
-        long holdId = ++latestHoldId;
-        held = true;
+    private synchronized void startPause() {
+        long pauseId = ++latestPauseId;
+        paused = true;
         notifyListeners(listener -> listener.setPaused(true));
-        schedule(MAX_HOLD_NANOS, () -> endHold(holdId));
+        schedule(MAX_PAUSE_NANOS, () -> endPause(pauseId));
         LOG.info("the Sentinels have started a failover of {}: pausing its commands", address);
     }
 
-    private synchronized void endHold(long holdId) {
-        if (held && holdId == latestHoldId) {
-            held = false;
+    private synchronized void endPause(long pauseId) {
+        if (paused && pauseId == latestPauseId) {
+            paused = false;
             notifyListeners(listener -> listener.setPaused(false));
             LOG.warn("the failover of {} did not complete: sending commands to {} again", address, primary);
         }
@@ -362,7 +368,7 @@ final class SentinelGroup implements PrimaryTracker {
         Server before = primary;
         primary = newPrimary;
         if (before != null && !before.equals(newPrimary)) {
-            held = false;
+            paused = false;
             notifyListeners(FailoverListener::onPrimaryChanged);
             LOG.info("the primary of {} is now {} (was {})", address, newPrimary, before);
         }

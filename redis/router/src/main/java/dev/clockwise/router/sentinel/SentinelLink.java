@@ -68,13 +68,13 @@ final class SentinelLink implements PushListener {
     private NodeConnection ensureConnected() {
         NodeConnection current = connection;
         if (current == null || current.isClosed()) {
-            String login = NodeAddress.format(
+            String uri = NodeAddress.format(
                     address.toString(),
                     address.tls(),
                     Objects.requireNonNullElse(address.user(), ""),
                     Objects.requireNonNullElse(address.password(), ""));
             NodeConnection fresh = NodeConnection.exclusive(
-                    Node.of("Sentinel").withAddress(login), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
+                    Node.of("Sentinel").withAddress(uri), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
             fresh.setPushListener(this);
             CompletableFuture<?> unused = NodeClient.over(fresh)
                     .execute("PSUBSCRIBE", "*")
@@ -122,7 +122,7 @@ final class SentinelLink implements PushListener {
     }
 
     /** Returns whether the Sentinel was reachable but rejected the query. */
-    static boolean isRefusal(Throwable throwable) {
+    static boolean isRejection(Throwable throwable) {
         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
         return failed.isErrorReply() || isAuthError(failed.error());
     }

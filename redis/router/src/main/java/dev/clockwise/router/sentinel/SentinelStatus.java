@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The problems of one node's Sentinels, each as a line of text.
  *
- * @param unreachable why each unreachable Sentinel cannot be asked
- * @param disagreement which primary each Sentinel names; null if they agree
+ * @param unreachable the error of each unreachable Sentinel
+ * @param disagreement the primary that each Sentinel reports; null if they agree
  */
 public record SentinelStatus(
         List<String> unreachable, @Nullable String disagreement) {

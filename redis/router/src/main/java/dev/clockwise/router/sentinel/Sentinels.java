@@ -40,7 +40,7 @@ public final class Sentinels {
 
     /** Returns the problems of a node's Sentinels. */
     public SentinelStatus status(Node node) {
-        SentinelAddress address = NodeAddress.of(node).group();
+        SentinelAddress address = NodeAddress.of(node).sentinelAddress();
         SentinelGroup group = address == null ? null : groups.get(address);
         return group == null ? SentinelStatus.HEALTHY : group.status();
     }

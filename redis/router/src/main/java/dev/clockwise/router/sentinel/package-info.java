@@ -1,6 +1,7 @@
 /**
- * Follows primaries that Redis Sentinel monitors. {@code Sentinels} has one {@code SentinelGroup} for each primary, and
- * that has one {@code SentinelLink} for each Sentinel. Connections see a group only as a {@code PrimaryTracker}.
+ * Follows primaries that Redis Sentinel monitors. {@code Sentinels} has one {@code SentinelGroup} per primary, and each
+ * group has one {@code SentinelLink} per Sentinel. Connections use a group only through the {@code PrimaryTracker}
+ * interface.
  */
 @NullMarked
 package dev.clockwise.router.sentinel;

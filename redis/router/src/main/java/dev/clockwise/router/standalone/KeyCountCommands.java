@@ -37,9 +37,9 @@ final class KeyCountCommands {
                 new JoinedReply(command.pending(), replies -> join(command, table, plan, replies, joiner), 2 * nodes);
         for (int i = 0; i < nodes; i++) {
             RoutePlan.Part part = plan.parts().get(i);
-            Call reserved = joined.call(nodes + i, InternalCall.encode(EXISTS), true);
+            Call reserved = joined.newPartCall(nodes + i, InternalCall.encode(EXISTS), true);
             command.session().send(command.session().connection(part.node()), reserved);
-            backend.sendRead(command, part.node(), joined.call(i, part.frame(), true));
+            backend.sendRead(command, part.node(), joined.newPartCall(i, part.frame(), true));
         }
     }
 

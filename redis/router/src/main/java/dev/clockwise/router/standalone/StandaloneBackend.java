@@ -10,7 +10,10 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
 
-/** The backend for independent servers. They store the router's reserved keys, and may receive keys in a move. Not thread-safe. */
+/**
+ * The backend for standalone Redis servers. It excludes the router's reserved keys from key counts, and forwards
+ * scripts to nodes that are joining in a move. Not thread-safe.
+ */
 public class StandaloneBackend extends AbstractBackend {
 
     public StandaloneBackend(FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts) {

@@ -55,7 +55,7 @@ public final class TrackingGuard implements TableWatcher {
      * Returns the output buffer limit: a quarter of the free memory, but at least 1% of {@code maxmemory}, up to a
      * fixed maximum.
      */
-    private static long limit(InfoReply memory) {
+    private static long outputLimitBytes(InfoReply memory) {
         long max = memory.number("maxmemory");
         long free = max - memory.number("used_memory");
         return max == 0 ? MAX_LIMIT_BYTES : Math.min(MAX_LIMIT_BYTES, Math.max(max / 100, free / 4));
@@ -82,7 +82,7 @@ public final class TrackingGuard implements TableWatcher {
             }
             CompletableFuture<?> unused = CompletableFuture.completedFuture("clients")
                     .thenCompose(section -> client().info(section))
-                    .thenCompose(info -> list(info.number("tracking_clients")))
+                    .thenCompose(info -> refreshTrackers(info.number("tracking_clients")))
                     .thenCompose(listed -> closeStalled())
                     .whenComplete((done, error) -> pollLater(error == null));
         }
@@ -95,7 +95,7 @@ public final class TrackingGuard implements TableWatcher {
             }
         }
 
-        private CompletableFuture<Void> list(long trackingClients) {
+        private CompletableFuture<Void> refreshTrackers(long trackingClients) {
             boolean listAll = trackingClients != countAtLastList && trackingClients > 0;
             if (!listAll && trackers.isEmpty()) {
                 countAtLastList = trackingClients;
@@ -127,7 +127,7 @@ public final class TrackingGuard implements TableWatcher {
                     ? CompletableFuture.completedFuture(null)
                     : client().info("memory")
                             .thenAccept(info -> slow.stream()
-                                    .filter(tracker -> tracker.queuedBytes() > limit(info))
+                                    .filter(tracker -> tracker.queuedBytes() > outputLimitBytes(info))
                                     .forEach(this::close));
         }
 

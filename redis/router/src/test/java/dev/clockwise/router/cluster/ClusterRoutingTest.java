@@ -138,7 +138,7 @@ class ClusterRoutingTest {
         List<String> replies = pipeline("MULTI", "SET b 1", "PUBLISH a x", "SET f 1", "EXEC", "EXISTS b f");
         assertThat(replies.subList(0, 3)).containsExactly(OK, QUEUED, QUEUED);
         assertThat(replies.get(3))
-                .startsWith("-CROSSSLOT a transaction has one slot, 3300, and a key of 'set' is in 3168");
+                .startsWith("-CROSSSLOT this transaction uses slot 3300, but a key of 'set' is in slot 3168");
         assertThat(replies.get(4)).startsWith("-EXECABORT");
         assertThat(replies.get(5)).isEqualTo(":0\r\n");
     }

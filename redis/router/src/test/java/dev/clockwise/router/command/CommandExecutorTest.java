@@ -155,8 +155,9 @@ class CommandExecutorTest {
             direct.call("SETRANGE " + keyOf.get("b") + " 300000 x");
             FleetLoop loop = fleet.router().fleet().controlLoop();
             ClientSession session = loop.eventLoop()
-                    .submit(() ->
-                            fleet.router().commands(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, replies))
+                    .submit(() -> fleet.router()
+                            .newCommandHandler(loop, ClientPolicy.OPEN)
+                            .open(Limits.DEFAULT, replies))
                     .get();
             server.signal("STOP");
             try {
@@ -190,7 +191,7 @@ class CommandExecutorTest {
         private final List<String> routed = new CopyOnWriteArrayList<>();
 
         @Override
-        public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+        public boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length) {
             return key[0] != 'x';
         }
 
@@ -205,7 +206,7 @@ class CommandExecutorTest {
         private final List<String> all = new CopyOnWriteArrayList<>();
 
         @Override
-        public void reply(ByteBuf reply) {
+        public void writeReply(ByteBuf reply) {
             all.add(reply.toString(StandardCharsets.UTF_8).strip());
             reply.release();
         }
@@ -284,7 +285,7 @@ class CommandExecutorTest {
                     new RoutePlanner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
             Set<Boolean> seen = new HashSet<>();
             for (int i = 0; i < 100; i++) {
-                Request get = RequestReader.request(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
+                Request get = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
                 boolean fast = planner.singleKeyOwner(
                                 Objects.requireNonNull(
                                         fleet.router().knownCommands().find(get)),

@@ -85,7 +85,7 @@ class PipelineOrderTest {
                 TestClient direct = server.connect();
                 TestClient client = fleet.talk()) {
             assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");
-            line.setFault(NetworkFault.MUTE);
+            line.setFault(NetworkFault.DROP_REPLIES);
             client.send(lines(read + ";DEL q;LLEN q;"));
             await().untilAsserted(
                             () -> assertThat(direct.call("INFO commandstats")).contains("cmdstat_llen"));

@@ -347,13 +347,14 @@ abstract class CommandConformance {
 
     /** Whether all that the command takes for keys, which chance may have put there, have the tag. */
     private static boolean hasOneTag(String line) {
-        Request request = RequestReader.request(UnpooledByteBufAllocator.DEFAULT, TestClient.splitArguments(line));
+        Request request =
+                RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, TestClient.splitArguments(line));
         try {
             CommandSpec spec = Objects.requireNonNull(CommandTable.redis7().find(request), line);
             KeyPositions keys = new KeyPositions();
-            int count = spec.keys(request, keys);
+            int count = spec.findKeys(request, keys);
             return IntStream.range(0, count)
-                    .allMatch(i -> request.argument(keys.argument(i))
+                    .allMatch(i -> request.argument(keys.argumentIndex(i))
                             .toString(StandardCharsets.ISO_8859_1)
                             .startsWith("{t}"));
         } finally {

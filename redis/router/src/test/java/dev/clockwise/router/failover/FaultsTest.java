@@ -103,9 +103,9 @@ class FaultsTest {
     static Stream<Arguments> faults() {
         return Stream.of(
                 Arguments.of("refusing", NetworkFault.REFUSING),
-                Arguments.of("deaf", NetworkFault.DEAF),
-                Arguments.of("swallowing", NetworkFault.SWALLOWING),
-                Arguments.of("mute", NetworkFault.MUTE),
+                Arguments.of("deaf", NetworkFault.STALLED),
+                Arguments.of("swallowing", NetworkFault.DROP_REQUESTS),
+                Arguments.of("mute", NetworkFault.DROP_REPLIES),
                 Arguments.of("half closed", NetworkFault.HALF_CLOSED),
                 Arguments.of("a little slow", NetworkFault.slow(Duration.ofMillis(10), 1_000_000)),
                 Arguments.of("too slow", NetworkFault.slow(REPLY_TIMEOUT, 1_000_000)),
@@ -243,7 +243,7 @@ class FaultsTest {
     void transactionWithAFailedCommandIsNotExecuted() throws Exception {
         String key = keyOf("a");
         try (TestClient client = fleet.talk()) {
-            proxy.setFault(NetworkFault.DEAF);
+            proxy.setFault(NetworkFault.STALLED);
             assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.call("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");

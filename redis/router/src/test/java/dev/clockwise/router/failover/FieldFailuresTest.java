@@ -33,7 +33,7 @@ class FieldFailuresTest {
 
     private static final Duration BOUND = Duration.ofSeconds(5);
     private static final List<NetworkFault> CUT_OFF =
-            List.of(NetworkFault.REFUSING, NetworkFault.SWALLOWING, NetworkFault.DEAF);
+            List.of(NetworkFault.REFUSING, NetworkFault.DROP_REQUESTS, NetworkFault.STALLED);
 
     @TempDir
     private Path folder = Path.of("");
@@ -205,7 +205,7 @@ class FieldFailuresTest {
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
         try (TestClient a = nodes.get(0).connect();
                 TestClient b = nodes.get(1).connect()) {
-            proxies.get(0).setFault(NetworkFault.DEAF);
+            proxies.get(0).setFault(NetworkFault.STALLED);
             client.send("APPEND", key, "1");
             client.send("SET", sign, "the first command has left");
             await().until(() -> b.call("EXISTS " + sign).equals(":1\r\n"));

@@ -77,7 +77,7 @@ class LateBytesTest {
         while (old.size() < count) {
             old.add(transaction(fleet, "old"));
         }
-        network.setFaultOnExisting(NetworkFault.DEAF);
+        network.setFaultOnExisting(NetworkFault.STALLED);
         return old;
     }
 
@@ -114,7 +114,7 @@ class LateBytesTest {
     void delayedWriteIsFencedAfterAnAddressChange() throws Exception {
         try (TestFleet fleet = fleet()) {
             List<TestClient> old = stranded(fleet, 1);
-            network.setFault(NetworkFault.DEAF);
+            network.setFault(NetworkFault.STALLED);
             executeInVain(old);
             fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
             TestClient client = client(fleet);
@@ -178,7 +178,7 @@ class LateBytesTest {
             try (TestClient blocked = new TestClient(socket)) {
                 blocked.send("BLPOP", "q", "0");
                 await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
-                network.setFaultOnExisting(NetworkFault.DEAF);
+                network.setFaultOnExisting(NetworkFault.STALLED);
             }
             await().until(() -> fleet.router().clients().all().isEmpty());
             assertThat(transaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
@@ -207,7 +207,7 @@ class LateBytesTest {
             try (TestClient blocked = new TestClient(socket)) {
                 blocked.send("BLPOP", "q", "0");
                 await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
-                network.setFaultOnExisting(NetworkFault.DEAF);
+                network.setFaultOnExisting(NetworkFault.STALLED);
             }
             await().until(() -> !direct.call("CLIENT LIST").contains("cmd=blpop"));
             assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");

@@ -237,7 +237,7 @@ class RerouteTest {
 
     private String standIn(String key) {
         return fleet.router()
-                .server(fleet.router().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
+                .selectReadNode(fleet.router().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();
     }
 

@@ -21,14 +21,14 @@ class MemoryBudgetTest {
     private MemoryBudget.Account client(String name) {
         return clients.computeIfAbsent(
                 name,
-                unused -> memory.open(thread.eventLoop(), () -> {
+                unused -> memory.openAccount(thread.eventLoop(), () -> {
                     evicted.add(name);
                     client(name).setUsage(0);
                 }));
     }
 
     private MemoryBudget.Account node() {
-        return memory.open(thread.eventLoop(), null);
+        return memory.openAccount(thread.eventLoop(), null);
     }
 
     private List<String> evicted() {

@@ -15,9 +15,9 @@ class NodeMeterTest {
     /** A time is in the first bucket whose bound it does not exceed. */
     @Test
     void bucketUpperBoundsAreInclusive() {
-        assertThat(NodeMeter.bound(0)).isEqualTo(16);
+        assertThat(NodeMeter.bucketUpperBoundMicros(0)).isEqualTo(16);
         for (int bucket = 0; bucket < NodeMeter.BUCKETS; bucket++) {
-            long bound = NodeMeter.bound(bucket) * 1000;
+            long bound = NodeMeter.bucketUpperBoundMicros(bucket) * 1000;
             assertThat(NodeMeter.bucket(bound)).isEqualTo(bucket);
             assertThat(NodeMeter.bucket(bound - 1)).isEqualTo(bucket);
             assertThat(NodeMeter.bucket(bound + 1)).isEqualTo(bucket + 1);
@@ -44,8 +44,8 @@ class NodeMeterTest {
                 assertThat(meter.calls(kind, outcome)).isEqualTo(one ? 1 : 0);
             }
         }
-        assertThat(meter.nanos()).isEqualTo(40_000);
-        assertThat(meter.replies(2)).as("up to 64 microseconds").isEqualTo(1);
+        assertThat(meter.totalLatencyNanos()).isEqualTo(40_000);
+        assertThat(meter.bucketCount(2)).as("up to 64 microseconds").isEqualTo(1);
         assertThat(meter.sentBytes()).isEqualTo(30);
         assertThat(meter.receivedBytes()).isEqualTo(20);
     }
@@ -69,13 +69,13 @@ class NodeMeterTest {
                     return blocks ? Long.MAX_VALUE : 0;
                 }
             }.countedAs(CommandKind.MODIFY);
-            call.begin(meter, 1_000, 0);
+            call.onQueued(meter, 1_000, 0);
             call.markSent();
             call.complete(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
             assertThat(meter.calls(CommandKind.MODIFY, Outcome.ANSWERED)).isEqualTo(1);
             assertThat(meter.sentBytes()).isEqualTo(5);
             assertThat(meter.receivedBytes()).isEqualTo(5);
-            assertThat(meter.nanos()).isEqualTo(blocks ? 0 : 500_000);
+            assertThat(meter.totalLatencyNanos()).isEqualTo(blocks ? 0 : 500_000);
         }
     }
 

@@ -52,7 +52,7 @@ class NodeSecretsTest {
                         address, new ConnectionName("router", () -> 0, () -> {}), calls::add)
                 .run(RedisProtocol.RESP2, 0, handshake -> {})
                 .thenAccept(
-                        result -> why.add(((Handshake.Refused) result).cause().text()));
+                        result -> why.add(((Handshake.Rejected) result).cause().text()));
         Call first = calls.get(0);
         first.complete(
                 Unpooled.copiedBuffer(

@@ -20,7 +20,7 @@ class SentinelAddressTest {
         NodeAddress address =
                 of("rediss-sentinel://app:p%40ss@s_2,[::1]:7000/shop?sentinel-user=eye&sentinel-password=a%26b");
         assertThat(address.user() + " " + address.password()).isEqualTo("app p@ss");
-        assertThat(address.group())
+        assertThat(address.sentinelAddress())
                 .isEqualTo(new SentinelAddress(
                         List.of(
                                 new NodeAddress("::1", 7000, true, "eye", "a&b"),

@@ -40,7 +40,7 @@ class AvailabilityTest {
 
             fleet.fill(KEYS, "new");
             assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
-            assertThat(fleet.router.router().replication().problem()).isNull();
+            assertThat(fleet.router.router().replicationMeter().problem()).isNull();
             assertThat(fleet.router.revision().replication().orElseThrow().outages())
                     .isEmpty();
 
@@ -109,7 +109,8 @@ class AvailabilityTest {
             fleet.server("a").signal("STOP");
             fleet.server("b").signal("STOP");
             try {
-                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                await(() -> String.valueOf(
+                                fleet.router.router().replicationMeter().problem())
                         .contains("reaches 1 of 3 in-sync nodes"));
                 assertThat(fleet.router.revision().version()).isEqualTo(version);
             } finally {
@@ -132,7 +133,8 @@ class AvailabilityTest {
             }
             fleet.server("c").signal("STOP");
             try {
-                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                await(() -> String.valueOf(
+                                fleet.router.router().replicationMeter().problem())
                         .contains("reaches 0 of 1"));
                 fleet.server("a").signal("CONT");
                 fleet.server("b").signal("CONT");
@@ -158,7 +160,8 @@ class AvailabilityTest {
                 fleet.kill("b");
 
                 await(() -> oldRouter.call("PING").startsWith("+")
-                        && String.valueOf(fleet.router.router().replication().problem())
+                        && String.valueOf(
+                                        fleet.router.router().replicationMeter().problem())
                                 .contains("router old/0123abcd, which runs an older release"));
                 assertThat(fleet.member("b").isInSync()).isTrue();
             }

@@ -84,7 +84,7 @@ class FailoverTest {
                         .isEqualTo(":1\r\n");
                 assertThat(client.call("DEL " + deleted)).isEqualTo(":1\r\n");
                 await(() -> Stream.of("a", "c")
-                                .mapToLong(fleet.router.router().replication()::hints)
+                                .mapToLong(fleet.router.router().replicationMeter()::hints)
                                 .sum()
                         == 2);
             } finally {
@@ -108,7 +108,8 @@ class FailoverTest {
                 stale.call(name + version);
                 fleet.at("b", "FLUSHALL");
 
-                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                await(() -> String.valueOf(
+                                fleet.router.router().replicationMeter().problem())
                         .contains("router other/0123abcd has no connection to it"));
                 assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
 

@@ -99,7 +99,7 @@ class ChangedConnectionsTest extends OnTwoServers {
                                     .applyToEither(
                                             NodeClient.over(two).execute("BLPOP", "list", "0"), element -> element)
                                     .thenCompose(element -> {
-                                        (one.pending() > 0 ? one : two).abort();
+                                        (one.pendingCount() > 0 ? one : two).abort();
                                         return Futures.allOf(IntStream.range(0, 20)
                                                 .mapToObj(i -> NodeClient.over(
                                                                 loop.openExclusive(node, RedisProtocol.RESP2))

@@ -392,7 +392,7 @@ class FenceTest {
             SteeredSource source = new SteeredSource(Revision.of(3, before));
             try (Router router = connect(source)) {
                 assertThat(set(router)).isEqualTo(OK);
-                network.setFaultOnExisting(NetworkFault.MUTE);
+                network.setFaultOnExisting(NetworkFault.DROP_REPLIES);
                 CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", after)));
                 await().until(() -> direct.call("INFO commandstats").contains("strlen"));
                 source.nextAnswer().complete(after);
@@ -431,7 +431,7 @@ class FenceTest {
                     TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
             CompletableFuture<?> old = NodeClient.over(connection).execute("CLIENT", "GETNAME");
             version[0] = 4;
-            connection.rename();
+            connection.announceVersion();
             return old.thenCombine(
                     NodeClient.over(connection).execute("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
         });
@@ -439,7 +439,7 @@ class FenceTest {
     }
 
     private NodeConnection mover(Dialer dialer, long version) {
-        return NodeConnection.mover(TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, () -> version);
+        return NodeConnection.forMover(TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, () -> version);
     }
 
     private CompletableFuture<Long> raise(TopologySource source, long version) {

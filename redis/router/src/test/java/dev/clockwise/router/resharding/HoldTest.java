@@ -99,7 +99,7 @@ class HoldTest extends OnTwoServers {
             fleet.change(fleet.topology().with(TestFleet.node('a', old.port())));
             copy();
             hold();
-            old.setFault(NetworkFault.DEAF);
+            old.setFault(NetworkFault.STALLED);
             submit(client, "SET " + stays + " 1", "MSET " + stays + " 2 " + moves + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
             fleet.awaitDone("a");

@@ -67,7 +67,7 @@ class JoiningTest {
                 TestClient subscriber = fleet.talk();
                 TestClient publisher = fleet.talk()) {
             subscriber.call(how.substring(0, how.indexOf(',')));
-            network.setFault(NetworkFault.DEAF);
+            network.setFault(NetworkFault.STALLED);
             (how.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
             fleet.change(fleet.topology().plus(TestFleet.node('b', next.port())).minus("a"));
             publisher.send("PUBLISH", "news", "second");

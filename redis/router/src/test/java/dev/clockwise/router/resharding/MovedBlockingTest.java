@@ -181,9 +181,9 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         assertThat(client.call("GET k")).isEqualTo(NULL);
         network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
-        int connections = network.accepted();
+        int connections = network.acceptedCount();
         send(client, "BLPOP " + keyOf("b") + " 0");
-        eventually(() -> assertThat(network.accepted()).isGreaterThan(connections));
+        eventually(() -> assertThat(network.acceptedCount()).isGreaterThan(connections));
         apply(change);
         awaitBlocked(second, 1);
         awaitBlocked(first, 0);
@@ -197,7 +197,7 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         send(client, "BLPOP k 0");
         awaitBlocked(first, 1);
-        network.setFault(NetworkFault.SWALLOWING);
+        network.setFault(NetworkFault.DROP_REQUESTS);
         apply(Change.NEW_ADDRESS);
         assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
     }
@@ -211,9 +211,9 @@ class MovedBlockingTest extends OnTwoServers {
         assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
         closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
         eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
-        int connections = network.accepted();
+        int connections = network.acceptedCount();
         apply(Change.NEW_ADDRESS);
-        eventually(() -> assertThat(network.accepted()).as("a second try").isGreaterThan(connections + 1));
+        eventually(() -> assertThat(network.acceptedCount()).as("a second try").isGreaterThan(connections + 1));
         assertThat(first.call("SCRIPT KILL")).isEqualTo(OK);
         awaitBlocked(second, 1);
     }

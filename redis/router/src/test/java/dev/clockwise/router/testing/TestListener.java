@@ -37,7 +37,7 @@ final class TestListener implements AutoCloseable {
         router = new RedisRouter(source, loops, options, standInLife, KeySamples.NONE, near);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
-                .map(loop -> router.commands(loop, ClientPolicy.OPEN))
+                .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
                 .toList();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         channel = new ServerBootstrap()

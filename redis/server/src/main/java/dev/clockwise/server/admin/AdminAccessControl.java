@@ -13,7 +13,10 @@ final class AdminAccessControl {
 
     private static final String BEARER_PREFIX = "Bearer ";
 
-    /** Digests are compared instead of tokens, so that comparison time does not depend on the input. */
+    /**
+     * The SHA-256 digest of the admin token, or null if no token is required. Comparing digests keeps the comparison
+     * time independent of the input.
+     */
     private final byte @Nullable [] tokenDigest;
 
     AdminAccessControl(@Nullable String token) {

@@ -32,7 +32,7 @@ public final class AdminContext {
         return clusters;
     }
 
-    boolean hasSeveral() {
+    boolean hasMultipleClusters() {
         return clusters.size() > 1;
     }
 
@@ -43,7 +43,7 @@ public final class AdminContext {
      */
     ServedCluster select(QueryParameters query) {
         String name = query.text("cluster");
-        if (name == null && !hasSeveral()) {
+        if (name == null && !hasMultipleClusters()) {
             return clusters.get(0);
         }
         return clusters.stream()

@@ -47,7 +47,7 @@ public final class AdminServer implements AutoCloseable {
 
     private static final int MAX_CONCURRENT_API_REQUESTS = 2;
 
-    /** A browser sends up to six requests at a time. */
+    /** Maximum number of pending web UI requests. One browser sends up to six at a time. */
     private static final int MAX_PENDING_UI_REQUESTS = 16;
 
     /** Maximum number of pending requests for the tutorial's Redis server. */
@@ -76,14 +76,14 @@ public final class AdminServer implements AutoCloseable {
 
     private final LessonRedis lessonRedis = new LessonRedis();
     private final AdminAccessControl accessControl;
-    private final int maxConnections = OpenFileLimits.forAdmin();
+    private final int maxConnections = OpenFileLimits.maxAdminConnections();
     private final HttpListener listener;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
     private final RouterMetrics metrics;
     private final Map<String, FleetCollector> collectors = new HashMap<>();
     private final List<HealthMonitor> monitors;
-    private final boolean lessonFirst;
+    private final boolean tutorialIsHomePage;
     private final String scheme;
 
     private AdminServer(AdminOptions options, AdminContext context, boolean mayStartRedis) throws IOException {
@@ -93,7 +93,7 @@ public final class AdminServer implements AutoCloseable {
         metrics = new RouterMetrics(context);
         context.clusters().forEach(cluster -> collectors.put(cluster.name(), new FleetCollector(cluster)));
         monitors = context.clusters().stream().map(ServedCluster::monitor).toList();
-        lessonFirst = mayStartRedis;
+        tutorialIsHomePage = mayStartRedis;
         registerApiEndpoints(context);
         registerUiEndpoints(context, options.token() != null, mayStartRedis);
         listener = new HttpListener(options, maxConnections, this::handle);
@@ -111,19 +111,22 @@ public final class AdminServer implements AutoCloseable {
         endpoints.put("/ready", limiter.limit(new ReadyEndpoint(context)));
         endpoints.put(
                 "/metrics",
-                limiter.limit(query -> AdminResponse.text("text/plain; version=0.0.4; charset=utf-8", metrics.text())));
+                limiter.limit(
+                        query -> AdminResponse.text("text/plain; version=0.0.4; charset=utf-8", metrics.scrape())));
         PROBES.forEach((probe, detailedPath) -> {
             AdminEndpoint endpoint = Objects.requireNonNull(endpoints.get(detailedPath));
             endpoints.put(probe, query -> {
                 int status;
                 try {
                     status = endpoint.handle(
-                                    detailedPath.equals("/ready") ? query.only("cluster") : QueryParameters.parse(""))
+                                    detailedPath.equals("/ready")
+                                            ? query.withOnly("cluster")
+                                            : QueryParameters.parse(""))
                             .status();
                 } catch (BadQueryException e) {
-                    return AdminResponse.json(400, document -> document.flag("ok", false));
+                    return AdminResponse.json(400, document -> document.bool("ok", false));
                 }
-                return AdminResponse.json(status, document -> document.flag("ok", status == 200));
+                return AdminResponse.json(status, document -> document.bool("ok", status == 200));
             });
         });
         endpoints.put("/explain", limiter.limit(new ExplainEndpoint(context, true)));
@@ -137,14 +140,15 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void registerUiEndpoints(AdminContext context, boolean requiresToken, boolean mayStartRedis) {
-        AdminResponse lesson = AdminResponse.text(
-                        PageFiles.mediaType("index.html"), PageFiles.index(requiresToken, mayStartRedis))
+        AdminResponse tutorialPage = AdminResponse.text(
+                        PageFiles.mediaType("index.html"), PageFiles.tutorialHtml(requiresToken, mayStartRedis))
                 .withGzip();
-        AdminResponse view = AdminResponse.text(PageFiles.mediaType("index.html"), PageFiles.fleet(requiresToken))
+        AdminResponse fleetPage = AdminResponse.text(
+                        PageFiles.mediaType("index.html"), PageFiles.fleetHtml(requiresToken))
                 .withGzip();
-        staticFiles.put("/", mayStartRedis ? lesson : view);
-        staticFiles.put("/lesson", lesson);
-        staticFiles.put("/fleet", view);
+        staticFiles.put("/", mayStartRedis ? tutorialPage : fleetPage);
+        staticFiles.put("/lesson", tutorialPage);
+        staticFiles.put("/fleet", fleetPage);
         for (String name : PageFiles.names()) {
             staticFiles.put(
                     "/page/" + name,
@@ -297,8 +301,8 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Returns whether the home page is the tutorial rather than the fleet view. */
-    public boolean opensLesson() {
-        return lessonFirst;
+    public boolean isTutorialHomePage() {
+        return tutorialIsHomePage;
     }
 
     /** Returns the URL of the web UI for a browser on this machine. */

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
  * A snapshot of one fleet, taken for a metrics scrape.
  *
  * @param loopSamples the sample from each event loop
- * @param states the state of each node
+ * @param nodes the state of each node
  * @param counts the request counters of each node
  * @param hotKeys the hot key statistics
  */
@@ -21,7 +21,7 @@ record ClusterScrape(
         RoutingTable table,
         Health health,
         List<EventLoopSample> loopSamples,
-        List<NodeSnapshot> states,
+        List<NodeSnapshot> nodes,
         List<NodeCounts> counts,
         HotKeyScrape hotKeys) {
 
@@ -46,13 +46,13 @@ record ClusterScrape(
         return scrapes;
     }
 
-    ReplicationMeter meter() {
-        return cluster.router().replication();
+    ReplicationMeter replicationMeter() {
+        return cluster.router().replicationMeter();
     }
 
     /** Passes the id and replication state of each replicated node to {@code action}. */
     void forEachReplica(BiConsumer<String, ReplicaSnapshot> action) {
-        for (NodeSnapshot state : states) {
+        for (NodeSnapshot state : nodes) {
             ReplicaSnapshot replica = state.replica();
             if (replica != null) {
                 action.accept(state.node().id(), replica);

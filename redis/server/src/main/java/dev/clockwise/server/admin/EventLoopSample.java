@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one event loop's connections to a fleet's nodes.
  *
- * @param number the index of the event loop, which is consistent across fleets that share it
+ * @param loopIndex the index of the event loop, which is consistent across fleets that share it
  * @param connections the connection states, or null if the loop did not respond in time
  */
-record EventLoopSample(int number, @Nullable List<ConnectionStatus> connections) {
+record EventLoopSample(int loopIndex, @Nullable List<ConnectionStatus> connections) {
 
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -35,17 +35,18 @@ record EventLoopSample(int number, @Nullable List<ConnectionStatus> connections)
     static List<List<EventLoopSample>> collect(List<Fleet> fleets) throws InterruptedException {
         List<List<@Nullable Future<List<ConnectionStatus>>>> pending =
                 fleets.stream().map(EventLoopSample::submit).toList();
-        Map<EventLoop, Integer> numbers = new LinkedHashMap<>();
-        fleets.forEach(fleet -> fleet.loops().forEach(loop -> numbers.putIfAbsent(loop.eventLoop(), numbers.size())));
+        Map<EventLoop, Integer> indexByLoop = new LinkedHashMap<>();
+        fleets.forEach(
+                fleet -> fleet.loops().forEach(loop -> indexByLoop.putIfAbsent(loop.eventLoop(), indexByLoop.size())));
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<List<EventLoopSample>> samplesByFleet = new ArrayList<>();
         for (int i = 0; i < fleets.size(); i++) {
             List<FleetLoop> loops = fleets.get(i).loops();
             List<EventLoopSample> samples = new ArrayList<>();
             for (int j = 0; j < loops.size(); j++) {
-                int number = numbers.getOrDefault(loops.get(j).eventLoop(), j);
-                samples.add(
-                        new EventLoopSample(number, awaitResult(pending.get(i).get(j), deadlineNanos)));
+                int loopIndex = indexByLoop.getOrDefault(loops.get(j).eventLoop(), j);
+                samples.add(new EventLoopSample(
+                        loopIndex, awaitResult(pending.get(i).get(j), deadlineNanos)));
             }
             samplesByFleet.add(samples);
         }
@@ -78,7 +79,7 @@ record EventLoopSample(int number, @Nullable List<ConnectionStatus> connections)
     static SortedMap<Integer, Boolean> responsivenessByLoop(List<List<EventLoopSample>> samplesByFleet) {
         SortedMap<Integer, Boolean> loops = new TreeMap<>();
         samplesByFleet.forEach(samples ->
-                samples.forEach(sample -> loops.merge(sample.number(), sample.isResponsive(), Boolean::logicalAnd)));
+                samples.forEach(sample -> loops.merge(sample.loopIndex(), sample.isResponsive(), Boolean::logicalAnd)));
         return loops;
     }
 

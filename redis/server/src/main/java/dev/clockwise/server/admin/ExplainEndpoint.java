@@ -36,7 +36,7 @@ final class ExplainEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) throws InterruptedException {
-        query.allowOnly("cluster", "key", "keyBase64", "copies");
+        query.rejectUnknownParameters("cluster", "key", "keyBase64", "copies");
         byte[] key = parseKey(query);
         ServedCluster cluster = context.select(query);
         RoutingTable table = cluster.fleet().table();
@@ -50,38 +50,38 @@ final class ExplainEndpoint implements AdminEndpoint {
         List<NodeSnapshot> states = explanation.owners().stream()
                 .flatMap(owner -> Stream.ofNullable(statesById.get(owner.id())))
                 .toList();
-        return AdminResponse.json(200, document -> {
-            ExplanationJson.write(document, explanation);
-            document.object(
+        return AdminResponse.json(200, json -> {
+            ExplanationJson.write(json, explanation);
+            json.object(
                     "router",
-                    () -> writeReplication(document, cluster, table, key)
+                    () -> writeReplication(json, cluster, table, key)
                             .text("version", context.version())
                             .text("cluster", cluster.name())
                             .number("epoch", table.topology().epoch())
                             .text("policy", cluster.fleet().options().policy().word())
-                            .text("servedBy", servedBy(cluster.router().server(table, key), statesById))
+                            .text("servedBy", servedBy(cluster.router().selectReadNode(table, key), statesById))
                             .objects("owners", states, state -> {
-                                document.text("node", state.node().id());
-                                state.write(document);
+                                json.text("node", state.node().id());
+                                state.write(json);
                             }));
         });
     }
 
-    private static Json writeReplication(Json document, ServedCluster cluster, RoutingTable table, byte[] key) {
+    private static Json writeReplication(Json json, ServedCluster cluster, RoutingTable table, byte[] key) {
         Membership membership = table.membership();
         if (membership == null) {
-            return document.nullField("replication");
+            return json.nullField("replication");
         }
-        ReplicaSet set = new ReplicaSet().load(membership, key);
-        Holder primary = set.primary();
-        return document.object(
+        ReplicaSet replicaSet = new ReplicaSet().load(membership, key);
+        Holder primary = replicaSet.primary();
+        return json.object(
                 "replication",
-                () -> document.node("primary", primary == null ? Node.NONE : primary.node())
-                        .number("replicas", set.copies())
-                        .number("inSync", set.inSync())
+                () -> json.node("primary", primary == null ? Node.NONE : primary.node())
+                        .number("replicas", replicaSet.copyCount())
+                        .number("inSync", replicaSet.inSyncCount())
                         .number(
                                 "minInSync",
-                                cluster.fleet().options().replication().quorum(set.copies())));
+                                cluster.fleet().options().replication().quorum(replicaSet.copyCount())));
     }
 
     /** Returns the id of the node that currently serves reads of the key, or null if it is unreachable. */

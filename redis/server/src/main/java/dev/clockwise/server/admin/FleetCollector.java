@@ -39,7 +39,7 @@ final class FleetCollector implements AutoCloseable {
     CompletableFuture<?> refresh() {
         RoutingTable table = cluster.fleet().table();
         probe.refresh(table, NodeSnapshot.fromHealthChecks(cluster, table));
-        return probe.refreshed();
+        return probe.pendingRefresh();
     }
 
     /** Returns the current state, using the most recent responses from the nodes. */
@@ -60,7 +60,7 @@ final class FleetCollector implements AutoCloseable {
                         node,
                         shares.getOrDefault(node.node().id(), 0.0),
                         nodeHistory.statsOf(node.status()),
-                        probe.size(node.node())))
+                        probe.usageOf(node.node())))
                 .toList();
         FleetProbe.Peers peers = probe.peers();
         return new FleetSnapshot(

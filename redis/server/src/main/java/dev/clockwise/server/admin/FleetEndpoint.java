@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class FleetEndpoint implements AdminEndpoint {
 
     private static final int MAX_NODES = 256;
-    private static final int MAX_HISTORIES = 48;
+    private static final int MAX_NODES_WITH_HISTORY = 48;
     private static final int MAX_ROUTERS = 50;
-    private static final int MAX_REFILLS = 5;
+    private static final int MAX_RESYNCS = 5;
     private static final int MAX_TEXT_LENGTH = 200;
 
     private final AdminContext context;
@@ -43,7 +43,7 @@ final class FleetEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) {
-        query.allowOnly("cluster");
+        query.rejectUnknownParameters("cluster");
         ServedCluster cluster = context.selectOrAll(query).get(0);
         FleetCollector collector = Objects.requireNonNull(collectors.get(cluster.name()));
         CompletableFuture<?> unused = collector.refresh();
@@ -64,7 +64,7 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("port", cluster.listener().address().getPort())
                     .number("version", table.version())
                     .text("method", balance.method().toString())
-                    .number("commandsPerSecond", Math.round(fleet.rate()))
+                    .number("commandsPerSecond", Math.round(fleet.commandsPerSecond()))
                     .objects("headlines", Headline.of(fleet), item -> writeHeadline(json, item));
             writeNodes(json, fleet);
             writeMoveAndResyncs(json, fleet);
@@ -96,7 +96,7 @@ final class FleetEndpoint implements AdminEndpoint {
     }
 
     private static void writeNodes(Json json, FleetSnapshot fleet) {
-        long totalCommands = fleet.commands();
+        long totalCommands = fleet.totalCommands();
         List<NodeRow> listed = fleet.rows().stream()
                 .sorted(Comparator.comparingInt(row -> -FleetSnapshot.severity(row, totalCommands)))
                 .limit(MAX_NODES)
@@ -105,7 +105,7 @@ final class FleetEndpoint implements AdminEndpoint {
         json.number("nodeCount", fleet.rows().size()).objects("nodes", listed, row -> {
             NodeHistory.TrafficStats traffic = row.traffic();
             ReplicaSnapshot replica = row.snapshot().replica();
-            FleetProbe.Size size = row.size();
+            FleetProbe.NodeUsage size = row.usage();
             json.text("id", row.node().id())
                     .weight("weight", row.node().weight())
                     .text("state", fleet.stateOf(row))
@@ -123,10 +123,13 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("share", row.share())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
                     .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
-                    .count("keys", size == null ? null : size.keys())
-                    .count("bytes", size == null ? null : size.bytes())
-                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
-                    .array("history", index[0]++ < MAX_HISTORIES ? traffic.history() : List.<Long>of(), json::number);
+                    .numberOrNull("keys", size == null ? null : size.keys())
+                    .numberOrNull("bytes", size == null ? null : size.bytes())
+                    .numberOrNull("limit", size == null || size.maxBytes() == 0 ? null : size.maxBytes())
+                    .array(
+                            "history",
+                            index[0]++ < MAX_NODES_WITH_HISTORY ? traffic.history() : List.<Long>of(),
+                            json::number);
             writeNullable(json, "times", FleetSnapshot.loadRatio(row, totalCommands));
             writeNullable(json, "p99Millis", traffic.p99Millis());
         });
@@ -159,23 +162,23 @@ final class FleetEndpoint implements AdminEndpoint {
                 "refills",
                 fleet.rows().stream()
                         .filter(NodeRow::isResyncing)
-                        .limit(MAX_REFILLS)
+                        .limit(MAX_RESYNCS)
                         .toList(),
                 row -> json.text("node", row.node().id())
                         .number(
                                 "done",
                                 Objects.requireNonNull(row.snapshot().replica()).resyncedKeys())
-                        .number("total", fleet.expectedKeys(row)));
+                        .number("total", fleet.estimateResyncKeys(row)));
     }
 
     private static void writeHotKeys(Json json, FleetSnapshot fleet) {
         HotKeyOptions options = fleet.cluster().listener().hotKeyOptions();
         Instant now = Instant.now();
-        json.flag("detect", options.detect())
+        json.bool("detect", options.detect())
                 .objects(
                         "keys",
-                        fleet.keys().stream()
-                                .filter(key -> key.load().hotFor() != null)
+                        fleet.busiestKeys().stream()
+                                .filter(key -> key.load().hotDuration() != null)
                                 .toList(),
                         key -> HotKeysEndpoint.writeKey(json, key, options.names() == HotKeyOptions.Names.SHOWN, now));
     }
@@ -192,8 +195,8 @@ final class FleetEndpoint implements AdminEndpoint {
                 fleet.peers().routers().stream().limit(MAX_ROUTERS).toList(),
                 router -> json.text("name", Formatting.truncate(router.name(), MAX_TEXT_LENGTH))
                         .text("host", router.host())
-                        .flag("own", router.name().equals(ownName))
-                        .count("version", versionsComparable ? router.version() : null)
+                        .bool("own", router.name().equals(ownName))
+                        .numberOrNull("version", versionsComparable ? router.version() : null)
                         .text(
                                 "state",
                                 versionsComparable && !router.name().equals(ownName)

@@ -33,22 +33,22 @@ final class FleetProbe implements AutoCloseable {
     private static final long SIZE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A server's key count and memory use. {@code limit} is its {@code maxmemory}, or 0 if unlimited. */
-    record Size(long keys, long bytes, long limit) {}
+    /** A server's key count and memory use. {@code maxBytes} is its {@code maxmemory}, or 0 if unlimited. */
+    record NodeUsage(long keys, long bytes, long maxBytes) {}
 
     /**
      * The Clockwise processes found in one node's {@code CLIENT LIST}.
      *
-     * @param listed whether the client list could be read
+     * @param clientListRead whether the client list could be read
      * @param routers the routers connected to the node
      * @param move the progress of a running mover, if any
      */
-    record Peers(boolean listed, List<ConnectedRouters.RouterEntry> routers, Optional<MoveReport> move) {
+    record Peers(boolean clientListRead, List<ConnectedRouters.RouterEntry> routers, Optional<MoveReport> move) {
         static final Peers NONE = new Peers(false, List.of(), Optional.empty());
     }
 
     private final ServedCluster cluster;
-    private final Map<String, Size> sizes = new ConcurrentHashMap<>();
+    private final Map<String, NodeUsage> sizes = new ConcurrentHashMap<>();
     private final Set<String> pendingSizeNodes = ConcurrentHashMap.newKeySet();
     private volatile Peers peers = Peers.NONE;
     private volatile List<HistoryEntry> history = List.of();
@@ -71,24 +71,28 @@ final class FleetProbe implements AutoCloseable {
             return;
         }
         long now = System.nanoTime();
-        boolean first = probes == null;
+        boolean isFirstRefresh = probes == null;
         ProbeConnections connections =
                 probes == null ? new ProbeConnections(cluster.fleet().options().nodes()) : probes;
         probes = connections;
-        List<Node> up = nodes.stream()
+        List<Node> upNodes = nodes.stream()
                 .filter(NodeSnapshot::isUp)
                 .map(NodeSnapshot::node)
                 .toList();
-        if (first || now - lastSizeNanos > SIZE_INTERVAL_NANOS) {
+        if (isFirstRefresh || now - lastSizeNanos > SIZE_INTERVAL_NANOS) {
             lastSizeNanos = now;
-            connections.keepOnly(up);
-            sizes.keySet().retainAll(up.stream().map(Node::id).collect(Collectors.toSet()));
-            sizeRequests = CompletableFuture.allOf(
-                    up.stream().map(node -> fetchSize(connections, table, node)).toArray(CompletableFuture<?>[]::new));
+            connections.keepOnly(upNodes);
+            sizes.keySet().retainAll(upNodes.stream().map(Node::id).collect(Collectors.toSet()));
+            sizeRequests = CompletableFuture.allOf(upNodes.stream()
+                    .map(node -> fetchSize(connections, table, node))
+                    .toArray(CompletableFuture<?>[]::new));
         }
-        if (clientListRequest.isDone() && (first || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
+        if (clientListRequest.isDone() && (isFirstRefresh || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
             lastClientListNanos = now;
-            Stream.concat(MoveReporter.nodesOf(table.topology()).stream().filter(up::contains), up.stream())
+            Stream.concat(
+                            MoveReporter.reportingNodes(table.topology()).stream()
+                                    .filter(upNodes::contains),
+                            upNodes.stream())
                     .findFirst()
                     .ifPresent(node -> clientListRequest = fetchClients(connections, table, node));
         }
@@ -103,7 +107,7 @@ final class FleetProbe implements AutoCloseable {
     }
 
     /** Returns a future that completes when the node requests of the last {@link #refresh} have finished or failed. */
-    synchronized CompletableFuture<?> refreshed() {
+    synchronized CompletableFuture<?> pendingRefresh() {
         return CompletableFuture.allOf(sizeRequests, clientListRequest);
     }
 
@@ -126,7 +130,7 @@ final class FleetProbe implements AutoCloseable {
                 .thenCombine(reserved, (info, reservedKeys) -> Math.max(0, info.number("db0") - reservedKeys))
                 .thenCombine(
                         client.info("memory"),
-                        (keys, info) -> new Size(keys, info.number("used_memory"), info.number("maxmemory")))
+                        (keys, info) -> new NodeUsage(keys, info.number("used_memory"), info.number("maxmemory")))
                 .whenComplete((size, problem) -> {
                     sizes.compute(node.id(), (id, old) -> size);
                     pendingSizeNodes.remove(node.id());
@@ -163,7 +167,7 @@ final class FleetProbe implements AutoCloseable {
     }
 
     @Nullable
-    Size size(Node node) {
+    NodeUsage usageOf(Node node) {
         return sizes.get(node.id());
     }
 

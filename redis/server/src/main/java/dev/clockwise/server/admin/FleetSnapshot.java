@@ -23,22 +23,26 @@ record FleetSnapshot(
         Health health,
         @Nullable KeyFlows flows,
         FleetProbe.Peers peers,
-        List<BusyKeySnapshot> keys) {
+        List<BusyKeySnapshot> busiestKeys) {
 
     /** Minimum number of commands for load ratios to be meaningful. */
     private static final int MIN_COMMANDS = 200;
 
-    /** A node whose load is at least this multiple of its key share is listed before normal nodes. */
+    /** Ratio of load share to key share at which a node counts as busy. Busy nodes are listed before normal nodes. */
     private static final double BUSY_LOAD_RATIO = 1.5;
 
     /**
-     * Fraction of failed commands from which a node is reported. Applications normally cause a few errors themselves.
+     * Fraction of failed commands at or above which a node is reported. Applications normally cause a few errors
+     * themselves.
      */
     private static final double ERROR_RATE_THRESHOLD = 0.1;
 
     /** One node, with its share of the keys. */
     record NodeRow(
-            NodeSnapshot snapshot, double share, NodeHistory.TrafficStats traffic, FleetProbe.@Nullable Size size) {
+            NodeSnapshot snapshot,
+            double share,
+            NodeHistory.TrafficStats traffic,
+            FleetProbe.@Nullable NodeUsage usage) {
 
         Node node() {
             return snapshot.node();
@@ -85,11 +89,11 @@ record FleetSnapshot(
                 .orElse(row.snapshot().stateName());
     }
 
-    long commands() {
+    long totalCommands() {
         return rows.stream().mapToLong(row -> row.traffic().commands()).sum();
     }
 
-    double rate() {
+    double commandsPerSecond() {
         return rows.stream().mapToDouble(row -> row.traffic().rate()).sum();
     }
 
@@ -131,11 +135,11 @@ record FleetSnapshot(
 
     /** Returns whether a node's client list was read and contained no mover. */
     boolean lacksMover() {
-        return peers.listed() && moveReport().isEmpty();
+        return peers.clientListRead() && moveReport().isEmpty();
     }
 
     /** Estimates the number of keys that the node's resync will copy, or returns 0 if unknown. */
-    long expectedKeys(NodeRow resyncing) {
+    long estimateResyncKeys(NodeRow resyncing) {
         ReplicaSnapshot replica = resyncing.snapshot().replica();
         List<NodeRow> inSyncRows =
                 rows.stream().filter(row -> !row.isOutOfSync()).toList();
@@ -143,15 +147,15 @@ record FleetSnapshot(
             return inSyncRows.stream()
                     .mapToLong(row -> row.snapshot().replica() == null
                             ? 0
-                            : row.snapshot().replica().hints())
+                            : row.snapshot().replica().hintedKeys())
                     .sum();
         }
         double share = inSyncRows.stream()
-                .filter(row -> row.size() != null)
+                .filter(row -> row.usage() != null)
                 .mapToDouble(NodeRow::share)
                 .sum();
         long storedKeys = inSyncRows.stream()
-                .mapToLong(row -> row.size() == null ? 0 : row.size().keys())
+                .mapToLong(row -> row.usage() == null ? 0 : row.usage().keys())
                 .sum();
         return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.share());
     }

@@ -41,6 +41,7 @@ record Headline(
         WARNING,
         /** A move or resync is in progress. */
         WORKING,
+        /** The fleet is healthy. */
         WELL
     }
 
@@ -48,15 +49,19 @@ record Headline(
     static List<Headline> of(FleetSnapshot fleet) {
         List<Headline> headlines = Stream.concat(
                         HealthHeadlines.of(fleet).stream(),
-                        Stream.of(move(fleet), suspect(fleet), errors(fleet), hotKey(fleet))
+                        Stream.of(
+                                        moveHeadline(fleet),
+                                        suspectNodeHeadline(fleet),
+                                        errorRateHeadline(fleet),
+                                        hotKeyHeadline(fleet))
                                 .flatMap(Optional::stream))
                 .sorted(Comparator.comparing(Headline::level))
                 .toList();
-        return headlines.isEmpty() ? List.of(healthy(fleet)) : headlines;
+        return headlines.isEmpty() ? List.of(healthyHeadline(fleet)) : headlines;
     }
 
     /** Returns a command line that runs the subcommand on this fleet's topology. */
-    static String command(ServedCluster cluster, String subcommand) {
+    static String commandLine(ServedCluster cluster, String subcommand) {
         String name = cluster.source() instanceof FixedTopologySource
                 ? "TOPOLOGY"
                 : cluster.source().name();
@@ -87,12 +92,12 @@ record Headline(
         return count == 1 ? shortId(first) + " " + singular : Formatting.count(count) + " nodes " + plural;
     }
 
-    private static String cause(NodeRow row) {
+    private static String describeCause(NodeRow row) {
         String reason = Formatting.truncate(row.snapshot().status().why(), 110);
         return "Cause: " + reason + ". ";
     }
 
-    private static Optional<Headline> move(FleetSnapshot fleet) {
+    private static Optional<Headline> moveHeadline(FleetSnapshot fleet) {
         if (!fleet.isMoving()) {
             return Optional.empty();
         }
@@ -116,10 +121,10 @@ record Headline(
                         ? text + " No mover is reporting progress. If it has died, rerun or cancel the move."
                         : text,
                 null,
-                fleet.lacksMover() ? command(fleet.cluster(), "move") + " --cancel" : ""));
+                fleet.lacksMover() ? commandLine(fleet.cluster(), "move") + " --cancel" : ""));
     }
 
-    private static Optional<Headline> suspect(FleetSnapshot fleet) {
+    private static Optional<Headline> suspectNodeHeadline(FleetSnapshot fleet) {
         List<NodeRow> suspects =
                 rowsWithoutFault(fleet, row -> row.snapshot().status().state() != NodeState.UP);
         return suspects.stream()
@@ -128,7 +133,7 @@ record Headline(
                         Level.WARNING,
                         "suspect",
                         describeNodes(suspects, "failed a health check.", "failed a health check."),
-                        cause(first)
+                        describeCause(first)
                                 + (first.isDown()
                                         ? "It is accepting connections again."
                                         : "It is marked down after "
@@ -141,7 +146,7 @@ record Headline(
                         ""));
     }
 
-    private static Optional<Headline> errors(FleetSnapshot fleet) {
+    private static Optional<Headline> errorRateHeadline(FleetSnapshot fleet) {
         List<NodeRow> failing = rowsWithoutFault(fleet, NodeRow::hasHighErrorRate);
         return failing.stream()
                 .findFirst()
@@ -159,9 +164,9 @@ record Headline(
                         ""));
     }
 
-    private static Optional<Headline> hotKey(FleetSnapshot fleet) {
-        return fleet.keys().stream()
-                .filter(key -> key.load().hotFor() != null && !key.cached())
+    private static Optional<Headline> hotKeyHeadline(FleetSnapshot fleet) {
+        return fleet.busiestKeys().stream()
+                .filter(key -> key.load().hotDuration() != null && !key.cached())
                 .findFirst()
                 .map(key -> new Headline(
                         Level.WARNING,
@@ -174,11 +179,11 @@ record Headline(
                                         + " cache would help."
                                 : "Weights cannot spread a single key. Split it into several keys in your"
                                         + " application.",
-                        Instant.now().minus(Objects.requireNonNull(key.load().hotFor())),
+                        Instant.now().minus(Objects.requireNonNull(key.load().hotDuration())),
                         ""));
     }
 
-    private static Headline healthy(FleetSnapshot fleet) {
+    private static Headline healthyHeadline(FleetSnapshot fleet) {
         int nodes = fleet.table().active().size();
         int replicas = fleet.table().revision().storedReplicas();
 

@@ -61,12 +61,12 @@ final class HealthHeadlines {
                         describeNodes("has lost its data.", "have lost their data."),
                         "It was flushed or restarted. "
                                 + remedyUnlessBlocked("The routers will resync it from its replicas."),
-                        command("topology show"));
+                        commandLine("topology show"));
             case NODE_REFUSES ->
                 headline(
                         "refusing",
                         describeNodes("is rejecting commands.", "are rejecting commands."),
-                        cause() + refusalRemedy(),
+                        describeCause() + refusalRemedy(),
                         "");
             case NO_OWNER -> headline("empty", "No node owns any key.", "Give a node a weight above 0.", "");
             case NO_IN_SYNC_COPY ->
@@ -75,7 +75,7 @@ final class HealthHeadlines {
                         "No copy is available.",
                         "These keys have no in-sync copy. Restart their servers. If the data is lost,"
                                 + " run recover.",
-                        command("recover"));
+                        commandLine("recover"));
             case WRITE_QUORUM ->
                 headline(
                         "out-of-sync",
@@ -83,29 +83,29 @@ final class HealthHeadlines {
                         "A write needs minInSync copies in sync. "
                                 + remedyUnlessBlocked(
                                         "Start the nodes and wait for the resync, or lower that setting."),
-                        command("topology show"));
+                        commandLine("topology show"));
             case REPLICA_OUT_OF_SYNC -> outOfSync();
             case MOVE_STUCK ->
                 headline(
                         "stuck",
                         "A move is stuck at cutover.",
                         "Restore this router's access to the store, or cancel the move.",
-                        command("move") + " --cancel");
+                        commandLine("move") + " --cancel");
             case STALE_TOPOLOGY -> staleTopology();
             case UNCOVERED_SLOTS ->
                 headline(
                         "uncovered",
                         "Some slots have no owner.",
-                        cause()
+                        describeCause()
                                 + "Send CLUSTER FAILOVER FORCE to a replica of the lost owner. Without one, run redis-cli --cluster fix.",
-                        command("check"));
+                        commandLine("check"));
             case CLUSTER_DOWN ->
                 headline(
                         "down",
                         "The cluster is down.",
                         "Redis Cluster stops without a majority of primaries, or if a slot is uncovered"
                                 + " and cluster-require-full-coverage is on. Restart the nodes, or wait for failover.",
-                        command("check"));
+                        commandLine("check"));
             case FOREIGN_SEED ->
                 headline(
                         "seed",
@@ -116,14 +116,14 @@ final class HealthHeadlines {
                 headline(
                         "sentinel",
                         describeNodes("has an unreachable Sentinel.", "have unreachable Sentinels."),
-                        cause()
+                        describeCause()
                                 + "A failover can lose writes, or fail. Start the Sentinel, or correct the node's address.",
                         "");
             case SENTINEL_DISAGREEMENT ->
                 headline(
                         "sentinel",
                         describeNodes("has Sentinels that disagree.", "have Sentinels that disagree."),
-                        cause() + "Correct the wrong one with SENTINEL REMOVE and SENTINEL MONITOR.",
+                        describeCause() + "Correct the wrong one with SENTINEL REMOVE and SENTINEL MONITOR.",
                         "");
         };
     }
@@ -133,19 +133,19 @@ final class HealthHeadlines {
         String newAddress = Formatting.shellQuote(worst.node().id() + "=redis://HOST:PORT");
         // No plan can be applied during a move.
         String replacement = fleet.table().isMoving()
-                ? command("move") + " --cancel"
-                : command("plan") + " --address " + newAddress + " --apply";
+                ? commandLine("move") + " --cancel"
+                : commandLine("plan") + " --address " + newAddress + " --apply";
         String share =
                 Formatting.percent(affectedRows().mapToDouble(NodeRow::share).sum());
         if (fleet.table().revision().storedReplicas() > 1) {
-            boolean served = health.writable() == 1;
+            boolean served = health.writableShare() == 1;
             return headline(
                     "down",
                     title + (served ? " Replicas are serving." : ""),
-                    cause()
+                    describeCause()
                             + (served ? "Replicas cover its " + share + " of the keys. " : "")
                             + remedyUnlessBlocked("Restart it to resync it, or replace it."),
-                    command("move") + " --replace " + newAddress);
+                    commandLine("move") + " --replace " + newAddress);
         } else if (affectedRows().allMatch(NodeRow::isReturning)) {
             return headline(
                     "returning",
@@ -156,27 +156,29 @@ final class HealthHeadlines {
             return headline(
                     "down",
                     title + " " + share + " of keys are cold.",
-                    cause() + "Other nodes are serving its keys, without its data. Restart it, or replace it with"
+                    describeCause()
+                            + "Other nodes are serving its keys, without its data. Restart it, or replace it with"
                             + " an empty server.",
                     replacement);
         } else if (fleet.table().isCluster()) {
             return headline(
                     "down",
                     title,
-                    cause() + "The cluster promotes its replica after cluster-node-timeout. If it has no replica,"
+                    describeCause()
+                            + "The cluster promotes its replica after cluster-node-timeout. If it has no replica,"
                             + " restart it.",
-                    command("check"));
-        } else if (NodeAddress.of(worst.node()).group() != null) {
+                    commandLine("check"));
+        } else if (NodeAddress.of(worst.node()).sentinelAddress() != null) {
             return headline(
                     "down",
                     title,
-                    cause() + "Its Sentinels should promote a replica. If they do not, see their logs.",
+                    describeCause() + "Its Sentinels should promote a replica. If they do not, see their logs.",
                     "");
         }
         return headline(
                 "down",
                 title,
-                cause() + "Restart its server. If its data is lost, "
+                describeCause() + "Restart its server. If its data is lost, "
                         + (fleet.table().isMoving() ? "cancel the move first." : "replace it with an empty server."),
                 replacement);
     }
@@ -196,9 +198,9 @@ final class HealthHeadlines {
             return headline(
                     "out-of-sync",
                     describeNodes("has failed.", "have failed."),
-                    cause()
+                    describeCause()
                             + "It owns no slot, but a primary may lack a replica. Start it with its nodes.conf, or remove it with CLUSTER FORGET.",
-                    command("check"));
+                    commandLine("check"));
         }
         List<NodeRow> resyncing = affectedRows().filter(NodeRow::isResyncing).toList();
         return resyncing.isEmpty()
@@ -207,7 +209,7 @@ final class HealthHeadlines {
                         describeNodes("is out of sync.", "are out of sync."),
                         "Its keys have one fewer copy. "
                                 + remedyUnlessBlocked("It will resync once every router can reach it."),
-                        command("topology routers"))
+                        commandLine("topology routers"))
                 : new Headline(
                         Level.WORKING,
                         "refill",
@@ -218,7 +220,7 @@ final class HealthHeadlines {
     }
 
     private Headline staleTopology() {
-        String command = command(fleet.table().isCluster() ? "check" : "topology show");
+        String command = commandLine(fleet.table().isCluster() ? "check" : "topology show");
         if (worst.unwritable() > 0) {
             return headline(
                     "store",
@@ -247,21 +249,21 @@ final class HealthHeadlines {
         return new Headline(
                 failing ? Level.FAILING : Level.WARNING,
                 kind,
-                failing && worst.equals(health.problems().get(0)) ? title + " " + impact() : title,
+                failing && worst.equals(health.problems().get(0)) ? title + " " + describeImpact() : title,
                 text,
                 since,
                 command);
     }
 
-    private String impact() {
-        if (health.readable() == 0 && fleet.table().isCluster()) {
+    private String describeImpact() {
+        if (health.readableShare() == 0 && fleet.table().isCluster()) {
             return "All keys fail.";
         }
-        String writes = percent(1 - health.writable());
-        return health.readable() == 1
+        String writes = percent(1 - health.writableShare());
+        return health.readableShare() == 1
                 ? "Writes fail for " + writes + " of keys."
-                : percent(1 - health.readable()) + " of keys fail"
-                        + (health.writable() < health.readable() ? ", " + writes + " for writes." : ".");
+                : percent(1 - health.readableShare()) + " of keys fail"
+                        + (health.writableShare() < health.readableShare() ? ", " + writes + " for writes." : ".");
     }
 
     private static String percent(double share) {
@@ -277,7 +279,7 @@ final class HealthHeadlines {
         return Headline.describeNodes(worst.node(), problems.size(), singular, plural);
     }
 
-    private String cause() {
+    private String describeCause() {
         return "Cause: "
                 + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH).replaceFirst("\\.$", "") + ". ";
     }
@@ -285,11 +287,11 @@ final class HealthHeadlines {
     private String remedyUnlessBlocked(String remedy) {
         String blockedReason = fleet.cluster().fleet().storeAway() != null
                 ? "the store is unreachable"
-                : fleet.cluster().router().replication().problem();
+                : fleet.cluster().router().replicationMeter().problem();
         return blockedReason == null ? remedy : "A repair is blocked: " + blockedReason + ".";
     }
 
-    private String command(String subcommand) {
-        return Headline.command(fleet.cluster(), subcommand);
+    private String commandLine(String subcommand) {
+        return Headline.commandLine(fleet.cluster(), subcommand);
     }
 }

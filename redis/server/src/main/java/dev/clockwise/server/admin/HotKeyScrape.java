@@ -17,7 +17,7 @@ import java.util.function.ToDoubleFunction;
  */
 record HotKeyScrape(List<BusyKeySnapshot> keys, Map<String, Double> nodeRates, NearCacheMeter meter) {
 
-    private static final int RANKS = 10;
+    private static final int RANK_COUNT = 10;
 
     static HotKeyScrape of(ServedCluster cluster) {
         NearCache cache = cluster.router().nearCache();
@@ -28,12 +28,12 @@ record HotKeyScrape(List<BusyKeySnapshot> keys, Map<String, Double> nodeRates, N
     }
 
     long hotKeyCount() {
-        return keys.stream().filter(key -> key.load().hotFor() != null).count();
+        return keys.stream().filter(key -> key.load().hotDuration() != null).count();
     }
 
     /** Emits one value per rank, using 0 for ranks without a key. */
     void emitByRank(MetricFamilies.ValueSink out, ToDoubleFunction<BusyKeySnapshot> value) {
-        for (int i = 0; i < RANKS; i++) {
+        for (int i = 0; i < RANK_COUNT; i++) {
             out.put(i < keys.size() ? value.applyAsDouble(keys.get(i)) : 0, "rank", Integer.toString(i + 1));
         }
     }
@@ -42,7 +42,7 @@ record HotKeyScrape(List<BusyKeySnapshot> keys, Map<String, Double> nodeRates, N
      * Emits an info sample per rank, labeled with the node and remedy. The value is 1, or 0 for ranks without a key.
      */
     void emitInfo(MetricFamilies.ValueSink out) {
-        for (int i = 0; i < RANKS; i++) {
+        for (int i = 0; i < RANK_COUNT; i++) {
             String rank = Integer.toString(i + 1);
             if (i < keys.size()) {
                 BusyKeySnapshot key = keys.get(i);
@@ -54,7 +54,7 @@ record HotKeyScrape(List<BusyKeySnapshot> keys, Map<String, Double> nodeRates, N
     }
 
     static double hotSeconds(BusyKeySnapshot key) {
-        Duration time = key.load().hotFor();
+        Duration time = key.load().hotDuration();
         return time == null ? 0 : time.toNanos() / 1e9;
     }
 }

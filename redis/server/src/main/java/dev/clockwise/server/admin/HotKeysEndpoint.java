@@ -28,7 +28,7 @@ final class HotKeysEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) {
-        query.allowOnly("cluster", "limit");
+        query.rejectUnknownParameters("cluster", "limit");
         ServedCluster cluster = context.select(query);
         HotKeyOptions options = cluster.listener().hotKeyOptions();
         boolean showNames = options.names() == HotKeyOptions.Names.SHOWN;
@@ -42,15 +42,15 @@ final class HotKeysEndpoint implements AdminEndpoint {
                 200,
                 json -> json.text("cluster", cluster.name())
                         .text("time", now.toString())
-                        .flag("detect", options.detect())
+                        .bool("detect", options.detect())
                         .text("names", showNames ? "shown" : "hidden")
-                        .flag("nearCache", options.nearCache() != null)
+                        .bool("nearCache", options.nearCache() != null)
                         .objects(
                                 "nodes",
                                 nodes,
                                 node -> json.text("id", node.id())
                                         .number("commandsPerSecond", roundToTenth(rates.getOrDefault(node.id(), 0.0)))
-                                        .count("sent", sent.getOrDefault(node.id(), 0L)))
+                                        .numberOrNull("sent", sent.getOrDefault(node.id(), 0L)))
                         .objects("keys", keys, key -> writeKey(json, key, showNames, now)));
     }
 
@@ -61,10 +61,10 @@ final class HotKeysEndpoint implements AdminEndpoint {
             json.key(leadingBytes, 0, leadingBytes.length)
                     .number("keyLength", load.key().length());
         }
-        Duration hotFor = load.hotFor();
+        Duration hotFor = load.hotDuration();
         json.text("digest", key.digest())
                 .text("node", load.node())
-                .number("commandsPerSecond", roundToTenth(load.commands()))
+                .number("commandsPerSecond", roundToTenth(load.commandsPerSecond()))
                 .number("readsPerSecond", roundToTenth(load.reads()))
                 .number("writesPerSecond", roundToTenth(load.writes()))
                 .number("partOfNode", load.shareOfNodeLoad())
@@ -76,7 +76,7 @@ final class HotKeysEndpoint implements AdminEndpoint {
                                         .truncatedTo(ChronoUnit.SECONDS)
                                         .toString())
                 .text("remedy", key.remedy())
-                .flag("cached", key.cached());
+                .bool("cached", key.cached());
     }
 
     private static double roundToTenth(double rate) {

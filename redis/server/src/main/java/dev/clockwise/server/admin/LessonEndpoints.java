@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The endpoints behind the web UI's interactive lesson on consistent hashing. Parameters are bounded so that every
- * request is cheap.
+ * The endpoints behind the lesson, the web UI's interactive tutorial on consistent hashing. Parameters are bounded so
+ * that every request is cheap.
  */
 final class LessonEndpoints {
 
@@ -29,17 +29,17 @@ final class LessonEndpoints {
     }
 
     static AdminResponse frame(QueryParameters query) {
-        query.allowOnly("nodes", "points", "nodesAfter", "pointsAfter");
+        query.rejectUnknownParameters("nodes", "points", "nodesAfter", "pointsAfter");
         return AdminResponse.json(200, json -> Lesson.writeChange(json, ring(query), ringAfter(query)));
     }
 
     static AdminResponse modulo(QueryParameters query) {
-        query.allowOnly("nodes", "nodesAfter");
+        query.rejectUnknownParameters("nodes", "nodesAfter");
         return AdminResponse.json(200, json -> Lesson.writeModuloOwners(json, ring(query), ringAfter(query)));
     }
 
     static AdminResponse owners(QueryParameters query) {
-        query.allowOnly("placement", "nodes", "points", "nodesAfter");
+        query.rejectUnknownParameters("placement", "nodes", "points", "nodesAfter");
         String type = Objects.requireNonNullElse(query.text("placement"), "lesson");
         PlacementRule rule = switch (type) {
             case "lesson" -> Lesson.rule(points(query));
@@ -53,17 +53,17 @@ final class LessonEndpoints {
     }
 
     static AdminResponse replicas(QueryParameters query) {
-        query.allowOnly("nodes", "points");
+        query.rejectUnknownParameters("nodes", "points");
         return AdminResponse.json(200, json -> Lesson.writeReplicas(json, ring(query)));
     }
 
     static AdminResponse count(QueryParameters query) {
-        query.allowOnly("nodes", "points");
+        query.rejectUnknownParameters("nodes", "points");
         return AdminResponse.json(200, json -> Lesson.writeKeyCounts(json, ring(query)));
     }
 
     static AdminResponse walk(QueryParameters query) {
-        query.allowOnly("nodes", "points", "key", "keyBase64", "copies");
+        query.rejectUnknownParameters("nodes", "points", "key", "keyBase64", "copies");
         int copies = query.positiveInt("copies", 1, MAX_COPIES);
         return AdminResponse.json(
                 200, json -> Lesson.writeLookup(json, ring(query), ExplainEndpoint.parseKey(query), copies));
@@ -71,7 +71,7 @@ final class LessonEndpoints {
 
     /** Runs the predefined Redis commands of a lesson scene. No user input is sent to Redis. */
     static AdminResponse run(QueryParameters query, LessonRedis redis) throws InterruptedException {
-        query.allowOnly("scene", "read");
+        query.rejectUnknownParameters("scene", "read");
         String scene = Objects.requireNonNullElse(query.text("scene"), "");
         int read = query.positiveInt("read", 1, LessonRedis.KEYS.size());
         try {

@@ -26,7 +26,7 @@ final class LoadEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) {
-        query.allowOnly("cluster");
+        query.rejectUnknownParameters("cluster");
         ServedCluster cluster = context.selectOrAll(query).get(0);
         RoutingTable table = cluster.fleet().table();
         Balance balance = cluster.shares(table);
@@ -43,7 +43,7 @@ final class LoadEndpoint implements AdminEndpoint {
                         .array("clusters", context.clusters(), item -> json.text(item.name()))
                         .number("port", cluster.listener().address().getPort())
                         .number("epoch", table.topology().epoch())
-                        .count("firstEpoch", firstEpochs.get(cluster.name()))
+                        .numberOrNull("firstEpoch", firstEpochs.get(cluster.name()))
                         .text("method", balance.method().toString())
                         .objects(
                                 "nodes",
@@ -53,7 +53,7 @@ final class LoadEndpoint implements AdminEndpoint {
                                                 "state",
                                                 states.getOrDefault(item.node().id(), "connecting"))
                                         .number("share", item.share().toDouble())
-                                        .count(
+                                        .numberOrNull(
                                                 "commands",
                                                 commands.getOrDefault(
                                                         item.node().id(), 0L))));

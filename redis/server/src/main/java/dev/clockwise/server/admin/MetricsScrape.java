@@ -62,11 +62,11 @@ final class MetricsScrape {
         gauge(
                 "clockwise_readable_ratio",
                 "Fraction of the key space that this router can read, from 0 to 1.",
-                (scrape, out) -> out.put(scrape.health().readable()));
+                (scrape, out) -> out.put(scrape.health().readableShare()));
         gauge(
                 "clockwise_writable_ratio",
                 "Fraction of the key space that this router can write, from 0 to 1.",
-                (scrape, out) -> out.put(scrape.health().writable()));
+                (scrape, out) -> out.put(scrape.health().writableShare()));
         gauge(
                 "clockwise_unavailable_ratio",
                 "Fraction of the key space that is unavailable, by access type (read or write) and cause.",
@@ -201,13 +201,13 @@ final class MetricsScrape {
         gauge(
                 "clockwise_node_up",
                 "1 if the router can send commands to the node, otherwise 0. Drained nodes are omitted.",
-                (scrape, out) -> scrape.states().stream()
+                (scrape, out) -> scrape.nodes().stream()
                         .filter(state -> state.node().isActive())
                         .forEach(state -> out.put(flag(state.isUp()), "node", id(state))));
         gauge(
                 "clockwise_node_state",
                 "Always 1. The state label gives the node's health: up, suspect, down, returning or drained.",
-                (scrape, out) -> scrape.states()
+                (scrape, out) -> scrape.nodes()
                         .forEach(state -> out.put(
                                 1,
                                 "node",
@@ -217,11 +217,11 @@ final class MetricsScrape {
         gauge(
                 "clockwise_node_waiting",
                 "Requests waiting for a connection to the node.",
-                (scrape, out) -> scrape.states().forEach(state -> out.put(state.waiting(), "node", id(state))));
+                (scrape, out) -> scrape.nodes().forEach(state -> out.put(state.queuedRequests(), "node", id(state))));
         gauge(
                 "clockwise_node_unanswered",
                 "Requests sent to the node that are awaiting a reply.",
-                (scrape, out) -> scrape.states().forEach(state -> out.put(state.unanswered(), "node", id(state))));
+                (scrape, out) -> scrape.nodes().forEach(state -> out.put(state.inFlightRequests(), "node", id(state))));
     }
 
     private void addReplicaMetrics() {
@@ -234,7 +234,7 @@ final class MetricsScrape {
         gauge(
                 "clockwise_node_hints",
                 "Keys that the node has recorded for hinted handoff to an out-of-sync node.",
-                (scrape, out) -> scrape.forEachReplica((id, replica) -> out.put(replica.hints(), "node", id)));
+                (scrape, out) -> scrape.forEachReplica((id, replica) -> out.put(replica.hintedKeys(), "node", id)));
         gauge(
                 "clockwise_node_refilled_keys",
                 "Keys copied to the node so far by the resync in progress.",
@@ -253,35 +253,35 @@ final class MetricsScrape {
         gauge(
                 "clockwise_replication_blocked",
                 "1 if a failover or resync is blocked, otherwise 0.",
-                (scrape, out) -> out.put(flag(scrape.meter().problem() != null)));
+                (scrape, out) -> out.put(flag(scrape.replicationMeter().problem() != null)));
         gauge(
                 "clockwise_replication_pending_bytes",
                 "Bytes buffered for writes that are waiting for their replicas.",
-                (scrape, out) -> out.put(scrape.meter().backlogBytes()));
+                (scrape, out) -> out.put(scrape.replicationMeter().backlogBytes()));
         counter(
                 "clockwise_replication_copied_keys",
                 "Keys copied to replicas as a result of client commands.",
-                (scrape, out) -> out.put(scrape.meter().copiedKeys()));
+                (scrape, out) -> out.put(scrape.replicationMeter().copiedKeys()));
         counter(
                 "clockwise_replication_copied_bytes",
                 "Bytes copied to replicas as a result of client commands.",
-                (scrape, out) -> out.put(scrape.meter().copiedBytes()));
+                (scrape, out) -> out.put(scrape.replicationMeter().copiedBytes()));
         counter(
                 "clockwise_replication_unconfirmed_keys",
                 "Keys written on their primary but not confirmed by their replicas.",
-                (scrape, out) -> out.put(scrape.meter().unconfirmedKeys()));
+                (scrape, out) -> out.put(scrape.replicationMeter().unconfirmedKeys()));
         counter(
                 "clockwise_replication_too_large",
                 "Commands rejected because a key was too large to replicate.",
-                (scrape, out) -> out.put(scrape.meter().tooLargeRefusals()));
+                (scrape, out) -> out.put(scrape.replicationMeter().tooLargeRejections()));
         counter(
                 "clockwise_replication_failovers",
                 "Number of times this router marked a node as out of sync.",
-                (scrape, out) -> out.put(scrape.meter().failovers()));
+                (scrape, out) -> out.put(scrape.replicationMeter().failovers()));
         counter(
                 "clockwise_replication_refills",
                 "Resyncs completed by this router.",
-                (scrape, out) -> out.put(scrape.meter().resyncs()));
+                (scrape, out) -> out.put(scrape.replicationMeter().resyncs()));
     }
 
     private void addHotKeyMetrics() {
@@ -398,7 +398,7 @@ final class MetricsScrape {
             TreeMap<String, TreeMap<String, Integer>> byNode = new TreeMap<>();
             statuses.forEach(item ->
                     byNode.computeIfAbsent(item.node(), id -> new TreeMap<>()).merge(item.state(), 1, Integer::sum));
-            String loop = Integer.toString(sample.number());
+            String loop = Integer.toString(sample.loopIndex());
             byNode.forEach((node, byState) ->
                     byState.forEach((state, number) -> out.put(number, "node", node, "loop", loop, "state", state)));
         }

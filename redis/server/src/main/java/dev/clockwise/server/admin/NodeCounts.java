@@ -26,7 +26,7 @@ record NodeCounts(String node, List<NodeMeter> meters) {
     private static double[] bounds() {
         double[] bounds = new double[NodeMeter.BUCKETS + 1];
         for (int i = 0; i < NodeMeter.BUCKETS; i++) {
-            bounds[i] = NodeMeter.bound(i) / 1e6;
+            bounds[i] = NodeMeter.bucketUpperBoundMicros(i) / 1e6;
         }
         bounds[NodeMeter.BUCKETS] = Double.POSITIVE_INFINITY;
         return bounds;
@@ -37,7 +37,7 @@ record NodeCounts(String node, List<NodeMeter> meters) {
         SortedMap<String, List<NodeMeter>> byNode = new TreeMap<>();
         for (FleetLoop loop : fleet.loops()) {
             for (NodeMeter meter : loop.meters()) {
-                byNode.computeIfAbsent(meter.node(), id -> new ArrayList<>()).add(meter);
+                byNode.computeIfAbsent(meter.nodeId(), id -> new ArrayList<>()).add(meter);
             }
         }
         return byNode.entrySet().stream()
@@ -74,7 +74,7 @@ record NodeCounts(String node, List<NodeMeter> meters) {
     /** Returns the number of replies in each latency bucket. */
     long[] latencyBuckets() {
         long[] counts = new long[NodeMeter.BUCKETS + 1];
-        Arrays.setAll(counts, bucket -> sum(meter -> meter.replies(bucket)));
+        Arrays.setAll(counts, bucket -> sum(meter -> meter.bucketCount(bucket)));
         return counts;
     }
 
@@ -87,7 +87,8 @@ record NodeCounts(String node, List<NodeMeter> meters) {
     }
 
     void emitLatency(MetricFamilies.HistogramSink histograms) {
-        histograms.put(BUCKET_BOUNDS_SECONDS.clone(), latencyBuckets(), sum(NodeMeter::nanos) / 1e9, "node", node);
+        histograms.put(
+                BUCKET_BOUNDS_SECONDS.clone(), latencyBuckets(), sum(NodeMeter::totalLatencyNanos) / 1e9, "node", node);
     }
 
     private long sum(ToLongFunction<NodeMeter> counter) {

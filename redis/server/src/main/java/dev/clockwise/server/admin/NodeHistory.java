@@ -23,7 +23,7 @@ final class NodeHistory {
     /** The averaging window for current statistics and for each history point. One sample is taken per second. */
     static final int WINDOW_SECONDS = 10;
 
-    /** Covers 15 minutes. */
+    /** Number of history points to keep, which covers 15 minutes. */
     static final int MAX_HISTORY_POINTS = 90;
 
     /**
@@ -42,7 +42,7 @@ final class NodeHistory {
             List<Long> history,
             Instant since) {}
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // samples are never compared, so an array component is safe
     private record Sample(long nanos, long commands, long failures, long[] replies) {}
 
     private static final class Series {
@@ -137,7 +137,7 @@ final class NodeHistory {
         for (int i = 0; i < after.length && total > 0; i++) {
             cumulative += after[i] - before[i];
             if (100 * cumulative >= 99 * total) {
-                return NodeMeter.bound(i) / 1e3;
+                return NodeMeter.bucketUpperBoundMicros(i) / 1e3;
             }
         }
         return null;

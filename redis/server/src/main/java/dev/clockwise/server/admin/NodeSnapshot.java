@@ -53,7 +53,7 @@ record NodeSnapshot(
                                 && isRoutable(cluster, table, status),
                         byNode.getOrDefault(status.node().id(), List.of()),
                         ReplicaSnapshot.of(
-                                status.node(), table, cluster.router().replication())))
+                                status.node(), table, cluster.router().replicationMeter())))
                 .toList();
     }
 
@@ -70,13 +70,13 @@ record NodeSnapshot(
                                 && isRoutable(cluster, table, status),
                         List.of(),
                         ReplicaSnapshot.of(
-                                status.node(), table, cluster.router().replication())))
+                                status.node(), table, cluster.router().replicationMeter())))
                 .toList();
     }
 
     /**
-     * Returns false for a replicated node that new connections fail to reach. Such a node gets no commands even if old
-     * connections are still open, as they are after a flush.
+     * Returns whether the router may send commands to the node. With replication, a node gets no commands once new
+     * connections to it fail (for example, after it was flushed), even if existing connections are still open.
      */
     private static boolean isRoutable(ServedCluster cluster, RoutingTable table, NodeStatus status) {
         return table.membership() == null || cluster.fleet().controlLoop().connectFailure(status.node()) == null;
@@ -96,11 +96,11 @@ record NodeSnapshot(
                 : status.state().name().toLowerCase(Locale.ROOT);
     }
 
-    int waiting() {
+    int queuedRequests() {
         return connections.stream().mapToInt(ConnectionStatus::waiting).sum();
     }
 
-    int unanswered() {
+    int inFlightRequests() {
         return connections.stream().mapToInt(ConnectionStatus::unanswered).sum();
     }
 
@@ -110,13 +110,13 @@ record NodeSnapshot(
     }
 
     /** Writes the snapshot into the current JSON object. */
-    void write(Json document) {
-        document.text("state", stateName()).text("cause", cause().isEmpty() ? null : cause());
+    void write(Json json) {
+        json.text("state", stateName()).text("cause", cause().isEmpty() ? null : cause());
         Map<String, Integer> counts = new TreeMap<>();
         connections.forEach(connection -> counts.merge(connection.state(), 1, Integer::sum));
-        document.object("connections", () -> counts.forEach((state, count) -> document.number(state, count)))
-                .number("waiting", waiting())
-                .number("unanswered", unanswered());
-        document.objectOrNull("replication", replica, replicaState -> replicaState.write(document));
+        json.object("connections", () -> counts.forEach((state, count) -> json.number(state, count)))
+                .number("waiting", queuedRequests())
+                .number("unanswered", inFlightRequests());
+        json.objectOrNull("replication", replica, replicaState -> replicaState.write(json));
     }
 }

@@ -45,8 +45,8 @@ final class QueryParameters {
                 bytes.write(c); // the HTTP decoder maps each byte to one char
                 continue;
             }
-            int high = digit(text, i + 1);
-            int low = digit(text, i + 2);
+            int high = hexDigitAt(text, i + 1);
+            int low = hexDigitAt(text, i + 2);
             if (high < 0 || low < 0) {
                 throw new BadQueryException("a percent sign must be followed by two hexadecimal digits (was \""
                         + text.substring(i, Math.min(text.length(), i + 3)) + "\"): encode a literal one as %25");
@@ -57,12 +57,12 @@ final class QueryParameters {
         return bytes.toByteArray();
     }
 
-    private static int digit(String text, int index) {
+    private static int hexDigitAt(String text, int index) {
         return index < text.length() ? Character.digit(text.charAt(index), 16) : -1;
     }
 
     /** Returns a copy that contains only the named parameter. */
-    QueryParameters only(String name) {
+    QueryParameters withOnly(String name) {
         QueryParameters query = new QueryParameters();
         query.values.putAll(values);
         query.values.keySet().retainAll(List.of(name));
@@ -95,7 +95,7 @@ final class QueryParameters {
     }
 
     /** Rejects any parameter that is not listed. */
-    void allowOnly(String... names) {
+    void rejectUnknownParameters(String... names) {
         for (String name : values.keySet()) {
             if (!List.of(names).contains(name)) {
                 throw new BadQueryException("unknown query parameter \"" + name + "\": the valid parameters are "

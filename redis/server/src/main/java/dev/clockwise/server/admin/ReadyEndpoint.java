@@ -33,16 +33,16 @@ final class ReadyEndpoint implements AdminEndpoint {
 
         /** Returns whether the problem is specific to this router, so that other routers can still serve the fleet. */
         boolean hasLocalFault() {
-            return cluster.listener().isDraining() || isBehind();
+            return cluster.listener().isDraining() || hasOutdatedTopology();
         }
 
-        private boolean isBehind() {
+        private boolean hasOutdatedTopology() {
             Membership membership = table.membership();
             return membership != null && membership.isBehind();
         }
 
         /** Returns why this router cannot serve the fleet at all, or an empty string if it can serve some keys. */
-        String reason() {
+        String notReadyReason() {
             if (cluster.listener().isDraining()) {
                 return "the router is draining: it is finishing pending replies and accepts no new clients";
             }
@@ -55,10 +55,10 @@ final class ReadyEndpoint implements AdminEndpoint {
                         + first.node().quotedId() + " is " + first.stateName()
                         + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
             }
-            if (isBehind()) {
+            if (hasOutdatedTopology()) {
                 return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
             }
-            return health.readable() > 0
+            return health.readableShare() > 0
                     ? ""
                     : "no key can be read: " + health.problems().get(0).detail();
         }
@@ -66,14 +66,16 @@ final class ReadyEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) throws InterruptedException {
-        query.allowOnly("cluster");
+        query.rejectUnknownParameters("cluster");
         List<Readiness> results = collectReadiness(context.selectOrAll(query));
         List<String> reasons = new ArrayList<>();
         for (Readiness readiness : results) {
-            String reason = readiness.reason();
+            String reason = readiness.notReadyReason();
             if (!reason.isEmpty()) {
-                reasons.add(
-                        (context.hasSeveral() ? "cluster " + readiness.cluster().name() + ": " : "") + reason);
+                reasons.add((context.hasMultipleClusters()
+                                ? "cluster " + readiness.cluster().name() + ": "
+                                : "")
+                        + reason);
             }
         }
         boolean ready = reasons.size() < results.size() && results.stream().noneMatch(Readiness::hasLocalFault);
@@ -85,7 +87,7 @@ final class ReadyEndpoint implements AdminEndpoint {
                 .sum();
         return AdminResponse.json(
                 ready ? 200 : 503,
-                document -> document.text("status", ready ? "ready" : "not ready")
+                json -> json.text("status", ready ? "ready" : "not ready")
                         .text("reason", ready ? null : String.join("; ", reasons))
                         .number("nodes", nodes)
                         .number("up", nodes - unreachable)
@@ -94,12 +96,12 @@ final class ReadyEndpoint implements AdminEndpoint {
                                 results,
                                 readiness -> readiness
                                         .health()
-                                        .write(document.text(
+                                        .write(json.text(
                                                 "cluster", readiness.cluster().name())))
                         .objects("missing", unreachable(results), row -> {
-                            document.text("cluster", row.cluster().name())
+                            json.text("cluster", row.cluster().name())
                                     .text("node", row.state().node().id());
-                            row.state().write(document);
+                            row.state().write(json);
                         }));
     }
 

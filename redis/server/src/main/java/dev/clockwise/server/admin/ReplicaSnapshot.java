@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replication state of a node.
  *
- * @param member the node's entry in the topology's replication section
- * @param hints the number of keys that it has recorded as missed by an out-of-sync node
- * @param resyncedKeys the number of keys copied so far by its current resync
+ * @param member the node's entry in the replication section of the topology document
+ * @param hintedKeys the number of keys that this node has recorded for hinted handoff, because an out-of-sync node
+ *     missed writes to them
+ * @param resyncedKeys the number of keys copied to this node so far by the resync in progress
  */
-record ReplicaSnapshot(Member member, long hints, long resyncedKeys) {
+record ReplicaSnapshot(Member member, long hintedKeys, long resyncedKeys) {
 
     /** Returns the node's state, or null if the topology is not replicated or the node is drained. */
     static @Nullable ReplicaSnapshot of(Node node, RoutingTable table, ReplicationMeter meter) {
@@ -27,11 +28,11 @@ record ReplicaSnapshot(Member member, long hints, long resyncedKeys) {
     }
 
     /** Writes the state into the current JSON object. */
-    void write(Json document) {
-        document.text("state", member.state().word())
+    void write(Json json) {
+        json.text("state", member.state().word())
                 .number("since", member.since())
                 .text("missing", member.missing().word())
-                .number("hints", hints)
+                .number("hints", hintedKeys)
                 .number("refilled", resyncedKeys);
     }
 }

@@ -35,7 +35,7 @@ final class RouterMetrics implements MultiCollector {
     }
 
     /** Returns all metrics in the Prometheus text format, version 0.0.4. */
-    String text() {
+    String scrape() {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
             PrometheusTextFormatWriter.create().write(text, registry.scrape());

@@ -45,7 +45,7 @@ final class ServedCluster {
     }
 
     String name() {
-        return listener.cluster();
+        return listener.clusterName();
     }
 
     TopologySource source() {

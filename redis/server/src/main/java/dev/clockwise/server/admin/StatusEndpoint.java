@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class StatusEndpoint implements AdminEndpoint {
 
-    /** A node that does not respond in time is reported without its size. */
+    /** How long to wait for the nodes. A node that responds later is reported without its key count and memory use. */
     private static final long NODE_TIMEOUT_MILLIS = 1500;
 
     private final AdminContext context;
@@ -27,7 +27,7 @@ final class StatusEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) {
-        query.allowOnly("cluster");
+        query.rejectUnknownParameters("cluster");
         List<FleetCollector> selected = context.selectOrAll(query).stream()
                 .map(cluster -> Objects.requireNonNull(collectors.get(cluster.name())))
                 .toList();
@@ -56,15 +56,15 @@ final class StatusEndpoint implements AdminEndpoint {
 
     private static void writeNode(Json json, FleetSnapshot fleet, FleetSnapshot.NodeRow row) {
         ReplicaSnapshot replica = row.snapshot().replica();
-        FleetProbe.Size size = row.size();
+        FleetProbe.NodeUsage size = row.usage();
         json.text("id", row.node().id())
                 .text("address", RedactedAddress.of(row.node()))
                 .text("state", fleet.stateOf(row))
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())
-                .count("keys", size == null ? null : size.keys())
-                .count("usedBytes", size == null ? null : size.bytes())
-                .count("maxBytes", size == null || size.limit() == 0 ? null : size.limit());
+                .numberOrNull("keys", size == null ? null : size.keys())
+                .numberOrNull("usedBytes", size == null ? null : size.bytes())
+                .numberOrNull("maxBytes", size == null || size.maxBytes() == 0 ? null : size.maxBytes());
     }
 }

@@ -27,7 +27,7 @@ final class TopologyEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) throws InterruptedException {
-        query.allowOnly("cluster");
+        query.rejectUnknownParameters("cluster");
         ServedCluster cluster = context.select(query);
         Fleet fleet = cluster.fleet();
         RoutingTable table = fleet.table();
@@ -69,7 +69,7 @@ final class TopologyEndpoint implements AdminEndpoint {
                         .number("largestKey", options.largestKey())
                         .text("lostKeys", options.lostKeys().name().toLowerCase(Locale.ROOT))
                         .number("unavailableShare", cluster.monitor().health().shareWithoutInSyncCopy())
-                        .text("problem", cluster.router().replication().problem()));
+                        .text("problem", cluster.router().replicationMeter().problem()));
     }
 
     private static Revision withoutCredentials(Revision revision) {

@@ -32,7 +32,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
 
     @Override
     public AdminResponse handle(QueryParameters query) {
-        query.allowOnly("cluster", "change", "node", "weight");
+        query.rejectUnknownParameters("cluster", "change", "node", "weight");
         ServedCluster cluster = context.selectOrAll(query).get(0);
         String change = Objects.requireNonNullElse(query.text("change"), "");
         if (!change.matches("add|remove|weight")) {
@@ -84,8 +84,8 @@ final class WhatIfEndpoint implements AdminEndpoint {
                         .number("share", share)
                         .text(
                                 "command",
-                                Headline.command(cluster, "move") + " --" + change + (id.startsWith("-") ? "=" : " ")
-                                        + Formatting.shellQuote(option) + address)));
+                                Headline.commandLine(cluster, "move") + " --" + change
+                                        + (id.startsWith("-") ? "=" : " ") + Formatting.shellQuote(option) + address)));
     }
 
     private static Topology applyChange(RoutingTable table, String change, String id, String weight) {

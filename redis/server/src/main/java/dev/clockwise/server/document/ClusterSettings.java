@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * One entry under {@code clusters} in a server document: a fleet of Redis nodes and the listener that serves it.
  *
  * @param name the name used in logs and metrics
- * @param listen the address for clients; port 0 picks a free port
+ * @param listenAddress the address for clients; port 0 picks a free port
  * @param topology the topology file or store URL, which may contain a password
  * @param policy how to handle commands for a node that is down
  * @param rerouteTtl the maximum TTL of keys written to a fallback node
  * @param replication the consistency options for a replicated topology
  * @param hotKeys the options for hot key detection and caching
- * @param checks the health check options
+ * @param healthChecks the health check options
  * @param timeouts the timeouts for node connections
  * @param multiKeyRule which keys may be combined in a command that cannot be split across nodes
  * @param splitTransactions whether a transaction without WATCH is split by node
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the limits for clients
  * @param users the users who may authenticate; empty to disable authentication
  * @param slowlogUsers the names of the users who may run SLOWLOG
- * @param allow the networks from which clients may connect; empty to allow all
+ * @param allowedNetworks the networks from which clients may connect; empty to allow all
  * @param tls the certificate and key for client connections; null to disable TLS
  * @param insecure whether to allow a non-loopback address without TLS or users
  * @param nodesCa the CA certificates (PEM) for verifying nodes; null for the JDK's trust store
@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterSettings(
         String name,
-        InetSocketAddress listen,
+        InetSocketAddress listenAddress,
         String topology,
         FailurePolicy policy,
         Duration rerouteTtl,
         ReplicationOptions replication,
         HotKeyOptions hotKeys,
-        Checks checks,
+        Checks healthChecks,
         Timeouts timeouts,
         MultiKeyRule multiKeyRule,
         boolean splitTransactions,
@@ -54,7 +54,7 @@ public record ClusterSettings(
         ClientLimits limits,
         List<User> users,
         List<String> slowlogUsers,
-        List<Subnet> allow,
+        List<Subnet> allowedNetworks,
         @Nullable PemFiles tls,
         boolean insecure,
         @Nullable Path nodesCa,
@@ -62,6 +62,6 @@ public record ClusterSettings(
 
     /** Returns whether the listener accepts remote clients without authentication or without encryption. */
     public boolean isExposed() {
-        return !listen.getAddress().isLoopbackAddress() && (users.isEmpty() || tls == null);
+        return !listenAddress.getAddress().isLoopbackAddress() && (users.isEmpty() || tls == null);
     }
 }

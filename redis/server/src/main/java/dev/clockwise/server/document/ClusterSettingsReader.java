@@ -22,7 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Parses and validates one entry under {@code clusters} in a server document. */
+/** Parses and validates one entry under {@code clusters} in a server document (the router's configuration file). */
 final class ClusterSettingsReader {
 
     static final List<String> FIELDS = List.of(
@@ -61,30 +61,30 @@ final class ClusterSettingsReader {
 
     static ClusterSettings read(Section cluster) {
         requireRedis(cluster);
-        FailurePolicy policy = policy(cluster);
-        Section nodesTls = nodesTls(cluster);
-        List<User> users = users(cluster);
+        FailurePolicy policy = readPolicy(cluster);
+        Section nodesTls = readNodesTls(cluster);
+        List<User> users = readUsers(cluster);
         ClusterSettings settings = new ClusterSettings(
-                name(cluster),
+                readName(cluster),
                 cluster.address("listen", DEFAULT_LISTEN_ADDRESS),
                 Stores.isFile(cluster.text("topology"))
                         ? cluster.file("topology").toString()
                         : cluster.text("topology"),
                 policy,
-                cluster.section("reroute", List.of("ttl"))
+                cluster.subsection("reroute", List.of("ttl"))
                         .duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), MAX_DURATION),
-                replication(cluster, policy),
-                hotKeys(cluster),
-                checks(cluster.section("checks", List.of("period", "good", "bad"))),
-                timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
-                cluster.choice("together", MultiKeyRule.SAME_TAG),
+                readReplication(cluster, policy),
+                readHotKeys(cluster),
+                readHealthChecks(cluster.subsection("checks", List.of("period", "good", "bad"))),
+                readTimeouts(cluster.subsection("timeouts", List.of("connect", "reply"))),
+                cluster.enumValue("together", MultiKeyRule.SAME_TAG),
                 isSetToAlternative(cluster, "transactions", "one-node", "split"),
                 isSetToAlternative(cluster, "subscribers", "shared", "exact"),
-                limits(cluster.section("limits", LIMITS_FIELDS)),
+                readLimits(cluster.subsection("limits", LIMITS_FIELDS)),
                 users,
-                slowlogUsers(cluster, users),
-                cluster.list("allow", ClusterSettingsReader::subnet),
-                cluster.pem("tls"),
+                readSlowlogUsers(cluster, users),
+                cluster.list("allow", ClusterSettingsReader::readSubnet),
+                cluster.pemFiles("tls"),
                 cluster.flag("insecure"),
                 nodesTls.has("ca") ? nodesTls.file("ca") : null,
                 nodesTls.has("certificate") || nodesTls.has("key")
@@ -94,7 +94,7 @@ final class ClusterSettingsReader {
         return settings;
     }
 
-    private static String name(Section cluster) {
+    private static String readName(Section cluster) {
         String name = cluster.text("name");
         if (!name.matches("[A-Za-z0-9_.-]{1,64}")) {
             throw cluster.error(
@@ -115,11 +115,11 @@ final class ClusterSettingsReader {
         }
     }
 
-    private static FailurePolicy policy(Section cluster) {
+    private static FailurePolicy readPolicy(Section cluster) {
         if (cluster.hasValue("policy", "miss")) {
             throw cluster.error("policy", "policy miss is not supported for Redis: use fail-fast or reroute");
         }
-        FailurePolicy policy = cluster.choice("policy", FailurePolicy.FAIL_FAST);
+        FailurePolicy policy = cluster.enumValue("policy", FailurePolicy.FAIL_FAST);
         if (cluster.has("reroute") && policy != FailurePolicy.REROUTE) {
             throw cluster.error(
                     "reroute",
@@ -129,25 +129,25 @@ final class ClusterSettingsReader {
         return policy;
     }
 
-    private static ReplicationOptions replication(Section cluster, FailurePolicy policy) {
+    private static ReplicationOptions readReplication(Section cluster, FailurePolicy policy) {
         if (cluster.has("replication") && policy == FailurePolicy.REROUTE) {
             throw cluster.error(
                     "replication",
                     "replication cannot be combined with policy reroute, because replicas already take"
                             + " over from a failed node: remove one of them");
         }
-        Section section = cluster.section("replication", REPLICATION_FIELDS);
+        Section section = cluster.subsection("replication", REPLICATION_FIELDS);
         ReplicationOptions defaults = ReplicationOptions.DEFAULT;
         return new ReplicationOptions(
-                section.choice("acknowledge", defaults.acknowledge()),
-                section.count("minInSync", defaults.minInSync(), Topology.MAX_REPLICAS),
-                section.choice("reads", defaults.reads()),
-                (int) section.size("largestKey", defaults.largestKey(), 1 << 10, 512L << 20),
-                section.choice("lostKeys", defaults.lostKeys()));
+                section.enumValue("acknowledge", defaults.acknowledge()),
+                section.positiveInt("minInSync", defaults.minInSync(), Topology.MAX_REPLICAS),
+                section.enumValue("reads", defaults.reads()),
+                (int) section.sizeInBytes("largestKey", defaults.largestKey(), 1 << 10, 512L << 20),
+                section.enumValue("lostKeys", defaults.lostKeys()));
     }
 
-    private static HotKeyOptions hotKeys(Section cluster) {
-        Section section = cluster.section("hotKeys", List.of("detect", "names"));
+    private static HotKeyOptions readHotKeys(Section cluster) {
+        Section section = cluster.subsection("hotKeys", List.of("detect", "names"));
         boolean detect = !section.has("detect") || section.flag("detect");
         boolean cached = cluster.has("nearCache") && !cluster.hasValue("nearCache", "off");
         if (cached && !detect) {
@@ -156,29 +156,31 @@ final class ClusterSettingsReader {
                     "nearCache requires hot key detection (was detect: false): remove one of the two settings");
         }
         return new HotKeyOptions(
-                detect, section.choice("names", HotKeyOptions.DEFAULT.names()), cached ? nearCache(cluster) : null);
+                detect,
+                section.enumValue("names", HotKeyOptions.DEFAULT.names()),
+                cached ? readNearCache(cluster) : null);
     }
 
-    private static NearCacheOptions nearCache(Section cluster) {
+    private static NearCacheOptions readNearCache(Section cluster) {
         if (!(cluster.fields().find("nearCache") instanceof Mapping)) {
             throw cluster.error(
                     "nearCache", "nearCache of a cluster must be a mapping: write {} to enable it, or omit it");
         }
-        Section section = cluster.section("nearCache", List.of("lease", "memory"));
+        Section section = cluster.subsection("nearCache", List.of("lease", "memory"));
         NearCacheOptions defaults = NearCacheOptions.DEFAULT;
         return new NearCacheOptions(
                 section.duration("lease", defaults.lease(), NearCacheOptions.MIN_LEASE, Duration.ofSeconds(10)),
-                section.size("memory", defaults.bytes(), 64 << 10, 1L << 30));
+                section.sizeInBytes("memory", defaults.bytes(), 64 << 10, 1L << 30));
     }
 
-    private static Checks checks(Section checks) {
+    private static Checks readHealthChecks(Section checks) {
         return new Checks(
                 checks.durationOrNull("off", "period", Duration.ofSeconds(1), Checks.SHORTEST, MAX_DURATION),
-                checks.count("bad", 3, 100),
-                checks.count("good", 3, 100));
+                checks.positiveInt("bad", 3, 100),
+                checks.positiveInt("good", 3, 100));
     }
 
-    private static Timeouts timeouts(Section timeouts) {
+    private static Timeouts readTimeouts(Section timeouts) {
         return new Timeouts(
                 timeouts.duration("connect", Duration.ofSeconds(1), MIN_TIMEOUT, MAX_DURATION),
                 timeouts.duration("reply", Duration.ofSeconds(5), MIN_TIMEOUT, MAX_DURATION));
@@ -192,21 +194,21 @@ final class ClusterSettingsReader {
                         .equals(alternative);
     }
 
-    private static ClientLimits limits(Section limits) {
+    private static ClientLimits readLimits(Section limits) {
         ClientLimits defaults = ClientLimits.DEFAULT;
         return new ClientLimits(
-                limits.count("clients", defaults.maxClients(), 1_000_000),
-                requestLimit(limits, defaults.requestBytes()),
-                limits.size("output", defaults.outputBytes(), 64 << 10, 1L << 40),
+                limits.positiveInt("clients", defaults.maxClients(), 1_000_000),
+                readRequestLimit(limits, defaults.requestBytes()),
+                limits.sizeInBytes("output", defaults.outputBytes(), 64 << 10, 1L << 40),
                 limits.duration("unread", defaults.unreadTimeout(), MIN_TIMEOUT, MAX_DURATION),
-                limits.countOrNone("rate", 100_000_000),
+                limits.positiveIntOrNone("rate", 100_000_000),
                 limits.durationOrNull("none", "idle", defaults.idleTimeout(), MIN_TIMEOUT, MAX_IDLE_TIMEOUT),
                 limits.duration("handshake", defaults.handshakeTimeout(), MIN_TIMEOUT, MAX_DURATION),
                 limits.duration("frame", defaults.requestTimeout(), MIN_TIMEOUT, MAX_DURATION));
     }
 
-    private static int requestLimit(Section limits, int defaultBytes) {
-        int bytes = (int) limits.size("request", defaultBytes, 1 << 10, 512L << 20);
+    private static int readRequestLimit(Section limits, int defaultBytes) {
+        int bytes = (int) limits.sizeInBytes("request", defaultBytes, 1 << 10, 512L << 20);
         if (bytes > ClientLimits.MAX_REQUEST_BYTES) {
             throw limits.error(
                     "request",
@@ -217,19 +219,20 @@ final class ClusterSettingsReader {
         return bytes;
     }
 
-    private static List<User> users(Section cluster) {
+    private static List<User> readUsers(Section cluster) {
         Map<String, Integer> lineByUserName = new HashMap<>();
-        return cluster.list("users", value -> user(cluster, Section.mapping(value, "a user"), lineByUserName));
+        return cluster.list(
+                "users", value -> readUser(cluster, Section.requireMapping(value, "a user"), lineByUserName));
     }
 
-    private static List<String> slowlogUsers(Section cluster, List<User> users) {
+    private static List<String> readSlowlogUsers(Section cluster, List<User> users) {
         List<String> names = users.isEmpty()
                 ? List.of(Authenticator.DEFAULT_USER)
                 : users.stream().map(User::name).toList();
         return cluster.list("slowlogUsers", value -> value.word("an entry of slowlogUsers", names));
     }
 
-    private static User user(Section cluster, Mapping fields, Map<String, Integer> lineByUserName) {
+    private static User readUser(Section cluster, Mapping fields, Map<String, Integer> lineByUserName) {
         Section user = Section.of(fields, "a user", cluster.directory(), List.of("name", "password"));
         String name = user.text("name");
         if (name.isEmpty() || name.length() > 128 || name.chars().anyMatch(c -> c <= ' ' || c == 127)) {
@@ -245,14 +248,14 @@ final class ClusterSettingsReader {
         return new User(name, fields.placeOf("password").check(() -> PasswordHash.parse(hash), ""));
     }
 
-    private static Subnet subnet(Value value) {
+    private static Subnet readSubnet(Value value) {
         String text = value.text("an entry of allow");
         return value.place().check(() -> Subnet.parse(text), "");
     }
 
-    private static Section nodesTls(Section cluster) {
-        Section nodes = cluster.section("nodes", List.of("tls"));
-        Section tls = nodes.section("tls", List.of("ca", "certificate", "key"));
+    private static Section readNodesTls(Section cluster) {
+        Section nodes = cluster.subsection("nodes", List.of("tls"));
+        Section tls = nodes.subsection("tls", List.of("ca", "certificate", "key"));
         if (nodes.has("tls") && !tls.has("certificate") && !tls.has("key")) {
             Path unused = tls.file("ca");
         }
@@ -260,7 +263,7 @@ final class ClusterSettingsReader {
     }
 
     private static void requireSecure(Section section, ClusterSettings cluster) {
-        InetSocketAddress listen = cluster.listen();
+        InetSocketAddress listen = cluster.listenAddress();
         if (cluster.isExposed() && !cluster.insecure()) {
             String missing = cluster.tls() != null ? "users" : cluster.users().isEmpty() ? "tls and users" : "tls";
             throw section.error(

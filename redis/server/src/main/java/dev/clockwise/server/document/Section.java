@@ -28,14 +28,14 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
     }
 
     /** Returns a nested section, which is empty if the field is absent. */
-    Section section(String name, List<String> allowedFields) {
+    Section subsection(String name, List<String> allowedFields) {
         Value value = fields.find(name);
-        Mapping mapping = value == null ? new Mapping(Map.of(), fields.place()) : mapping(value, label(name));
+        Mapping mapping = value == null ? new Mapping(Map.of(), fields.place()) : requireMapping(value, label(name));
         return of(mapping, label(name), directory, allowedFields);
     }
 
     /** Requires the value to be a mapping. The error omits the actual value, which could be a misplaced secret. */
-    static Mapping mapping(Value value, String label) {
+    static Mapping requireMapping(Value value, String label) {
         if (isNonEmptyScalar(value)) {
             throw redactedTypeError(value, label, "a mapping", ": write its fields in braces, or one per line");
         }
@@ -67,14 +67,14 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
         return fields.require(sectionLabel, name).text(label(name));
     }
 
-    int count(String name, int defaultValue, int max) {
+    int positiveInt(String name, int defaultValue, int max) {
         Value value = fields.find(name);
         return value == null ? defaultValue : (int) value.integer(label(name), 1, max);
     }
 
     /** Returns a positive integer, or 0 if the field is {@code none} or absent. */
-    int countOrNone(String name, int max) {
-        return hasValue(name, "none") ? 0 : count(name, 0, max);
+    int positiveIntOrNone(String name, int max) {
+        return hasValue(name, "none") ? 0 : positiveInt(name, 0, max);
     }
 
     boolean flag(String name) {
@@ -98,13 +98,13 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
         return value == null ? defaultValue : Quantities.parseDuration(value, label(name), min, max);
     }
 
-    long size(String name, long defaultValue, long min, long max) {
+    long sizeInBytes(String name, long defaultValue, long min, long max) {
         Value value = fields.find(name);
         return value == null ? defaultValue : Quantities.parseSize(value, label(name), min, max);
     }
 
     /** Returns an enum constant, written in lowercase with hyphens. */
-    <T extends Enum<T>> T choice(String name, T defaultValue) {
+    <T extends Enum<T>> T enumValue(String name, T defaultValue) {
         Value value = fields.find(name);
         List<T> constants = List.of(defaultValue.getDeclaringClass().getEnumConstants());
         List<String> names = constants.stream()
@@ -136,11 +136,11 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
 
     /** Returns the certificate and key paths, or null if the field is absent. */
     @Nullable
-    PemFiles pem(String name) {
+    PemFiles pemFiles(String name) {
         if (!has(name)) {
             return null;
         }
-        Section files = section(name, List.of("certificate", "key"));
+        Section files = subsection(name, List.of("certificate", "key"));
         return new PemFiles(files.file("certificate"), files.file("key"));
     }
 

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param admin the admin HTTP server settings, or null if it is disabled
  * @param threads the number of event loops, shared by all listeners
- * @param drain how long to wait for pending replies at shutdown
+ * @param drainTimeout how long to wait for pending replies at shutdown
  * @param clusters the fleets to serve; at least one, with unique names and addresses
  */
 public record ServerDocument(
-        @Nullable AdminSettings admin, int threads, Duration drain, List<ClusterSettings> clusters) {
+        @Nullable AdminSettings admin, int threads, Duration drainTimeout, List<ClusterSettings> clusters) {
 
     static final String KIND = "a server document";
 

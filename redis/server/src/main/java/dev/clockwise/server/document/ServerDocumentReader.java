@@ -25,19 +25,19 @@ final class ServerDocumentReader {
     static ServerDocument read(Mapping fields, Path directory) {
         Section server = Section.of(fields, ServerDocument.KIND, directory, FIELDS);
         int defaultThreads = Math.min(MAX_DEFAULT_THREADS, Runtime.getRuntime().availableProcessors());
-        AdminSettings admin = admin(server);
+        AdminSettings admin = readAdmin(server);
         return new ServerDocument(
                 admin,
-                server.count("threads", defaultThreads, 256),
+                server.positiveInt("threads", defaultThreads, 256),
                 server.duration("drain", Duration.ofSeconds(5), Duration.ZERO, Duration.ofHours(1)),
-                clusters(server, admin));
+                readClusters(server, admin));
     }
 
-    private static @Nullable AdminSettings admin(Section server) {
+    private static @Nullable AdminSettings readAdmin(Section server) {
         if (server.hasValue("admin", "off")) {
             return null;
         }
-        Section admin = server.section("admin", ADMIN_FIELDS);
+        Section admin = server.subsection("admin", ADMIN_FIELDS);
         InetSocketAddress address = admin.address("address", DEFAULT_ADMIN_ADDRESS);
         Value token = admin.fields().find("token");
         String secret = token == null ? null : token.secret("admin.token");
@@ -53,7 +53,7 @@ final class ServerDocumentReader {
                     "admin.token must be visible ASCII without whitespace (value not shown): generate"
                             + " one with openssl rand -base64 24");
         }
-        PemFiles tls = admin.pem("tls");
+        PemFiles tls = admin.pemFiles("tls");
         if (!address.getAddress().isLoopbackAddress() && (secret == null || tls == null)) {
             throw admin.error(
                     "address",
@@ -63,7 +63,7 @@ final class ServerDocumentReader {
         return new AdminSettings(address, secret, tls);
     }
 
-    private static List<ClusterSettings> clusters(Section server, @Nullable AdminSettings admin) {
+    private static List<ClusterSettings> readClusters(Section server, @Nullable AdminSettings admin) {
         server.fields().require(ServerDocument.KIND, "clusters");
         List<Mapping> mappings = server.list("clusters", value -> value.mapping("a cluster"));
         if (mappings.isEmpty() || mappings.size() > MAX_CLUSTERS) {
@@ -74,10 +74,10 @@ final class ServerDocumentReader {
         for (Mapping mapping : mappings) {
             Section section = Section.of(mapping, "a cluster", server.directory(), ClusterSettingsReader.FIELDS);
             ClusterSettings cluster = ClusterSettingsReader.read(section);
-            if (admin != null && overlap(admin.address(), cluster.listen())) {
+            if (admin != null && overlap(admin.address(), cluster.listenAddress())) {
                 throw section.error(
                         "listen",
-                        "the listen address " + formatAddress(cluster.listen()) + " of cluster " + cluster.name()
+                        "the listen address " + formatAddress(cluster.listenAddress()) + " of cluster " + cluster.name()
                                 + " conflicts with the admin address " + formatAddress(admin.address())
                                 + ": change one of the ports, or set admin: off");
             }
@@ -97,11 +97,11 @@ final class ServerDocumentReader {
                     "duplicate cluster name " + first.name() + " (first defined on line "
                             + firstFields.placeOf("name").line() + "): rename or remove one");
         }
-        if (overlap(first.listen(), second.listen())) {
+        if (overlap(first.listenAddress(), second.listenAddress())) {
             throw secondSection.error(
                     "listen",
-                    "the listen address " + formatAddress(second.listen()) + " of cluster " + second.name()
-                            + " conflicts with " + formatAddress(first.listen()) + " of cluster " + first.name()
+                    "the listen address " + formatAddress(second.listenAddress()) + " of cluster " + second.name()
+                            + " conflicts with " + formatAddress(first.listenAddress()) + " of cluster " + first.name()
                             + " on line " + firstFields.placeOf("listen").line() + ": change one of the ports");
         }
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 public final class ClientAcceptor extends ChannelInitializer<Channel> {
 
     /** The objects shared by all clients on one event loop. */
-    private record LoopServices(FleetLoop router, RedisCommands commands, TimeoutSweep sweep) {}
+    private record LoopServices(FleetLoop fleetLoop, RedisCommands commands, TimeoutSweep sweep) {}
 
     private final ClientOptions options;
     private final Limits limits;
@@ -35,11 +35,14 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
     public ClientAcceptor(RedisRouter router, ClientOptions options, Executor passwordExecutor) {
         this.options = options;
         this.limits = options.limits().parserLimits();
-        Authenticator users = options.users().isEmpty()
+        Authenticator authenticator = options.users().isEmpty()
                 ? Authenticator.NONE
                 : new PasswordAuthenticator(options.users(), passwordExecutor, rejections);
-        ClientPolicy admission =
-                new ClientPolicy(users, options.limits().rate(), options.compatibility(), options.slowlogUsers());
+        ClientPolicy clientPolicy = new ClientPolicy(
+                authenticator,
+                options.limits().maxCommandsPerSecond(),
+                options.compatibility(),
+                options.slowlogUsers());
         List<FleetLoop> loops = router.fleet().loops();
 
         for (FleetLoop loop : loops) {
@@ -47,7 +50,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
                     loop.eventLoop(),
                     new LoopServices(
                             loop,
-                            router.commands(loop, admission),
+                            router.newCommandHandler(loop, clientPolicy),
                             new TimeoutSweep(loop.eventLoop(), options.limits().shortestTimeout())));
         }
     }
@@ -66,7 +69,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         }
         LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
         ClientChannel channel =
-                new ClientChannel(client, services.router, sink -> services.commands.open(limits, sink));
+                new ClientChannel(client, services.fleetLoop, sink -> services.commands.open(limits, sink));
         client.pipeline()
                 .addLast(
                         new ClientTimeoutHandler(

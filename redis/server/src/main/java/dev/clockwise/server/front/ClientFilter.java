@@ -71,8 +71,8 @@ public final class ClientFilter extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isAllowed(Channel client) {
-        return options.allow().isEmpty()
+        return options.allowedNetworks().isEmpty()
                 || (client.remoteAddress() instanceof InetSocketAddress remote
-                        && options.allow().stream().anyMatch(subnet -> subnet.contains(remote.getAddress())));
+                        && options.allowedNetworks().stream().anyMatch(subnet -> subnet.contains(remote.getAddress())));
     }
 }

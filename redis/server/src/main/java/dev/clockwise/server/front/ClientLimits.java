@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestBytes the maximum size of one request argument
  * @param outputBytes the number of reply bytes that a client may leave unread indefinitely
  * @param unreadTimeout how long a client may exceed {@code outputBytes}
- * @param rate the maximum commands per second per client, or 0 for no limit; excess commands are delayed
+ * @param maxCommandsPerSecond the maximum commands per second per client, or 0 for no limit; excess commands are delayed
  * @param idleTimeout the inactivity period after which a client is disconnected, or null for none
  * @param handshakeTimeout the time allowed for the TLS handshake and authentication
  * @param requestTimeout the time allowed to send a complete request, extended by one second per 64 KiB received
@@ -22,7 +22,7 @@ public record ClientLimits(
         int requestBytes,
         long outputBytes,
         Duration unreadTimeout,
-        int rate,
+        int maxCommandsPerSecond,
         @Nullable Duration idleTimeout,
         Duration handshakeTimeout,
         Duration requestTimeout) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limits the resource limits and timeouts
  * @param users the users who may authenticate; empty to disable authentication
- * @param allow the networks from which clients may connect; empty to allow all
+ * @param allowedNetworks the networks from which clients may connect; empty to allow all
  * @param tls the server certificate, or null to disable TLS
  * @param compatibility how closely to emulate a single Redis server
  * @param slowlogUsers the names of the users who may run SLOWLOG
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ClientOptions(
         ClientLimits limits,
         List<User> users,
-        List<Subnet> allow,
+        List<Subnet> allowedNetworks,
         @Nullable TlsFiles tls,
         Compatibility compatibility,
         List<String> slowlogUsers) {
@@ -28,6 +28,6 @@ public record ClientOptions(
 
     /** Returns a copy that lets these users run SLOWLOG. */
     public ClientOptions withSlowlogUsers(List<String> names) {
-        return new ClientOptions(limits, users, allow, tls, compatibility, names);
+        return new ClientOptions(limits, users, allowedNetworks, tls, compatibility, names);
     }
 }

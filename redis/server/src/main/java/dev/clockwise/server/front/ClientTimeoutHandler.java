@@ -17,7 +17,7 @@ import javax.net.ssl.SSLException;
  */
 final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
 
-    /** A request that arrives at this rate or faster never times out. */
+    /** The minimum transfer rate for a request. A request that arrives at least this fast never times out. */
     private static final long MIN_BYTES_PER_SECOND = 64 << 10;
 
     private final Channel channel;

@@ -39,19 +39,19 @@ public final class PasswordAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(PasswordAuthenticator.class);
     private static final String FINGERPRINT_ALGORITHM = "HmacSHA256";
 
-    /** Once this many logins are queued in total, each address is limited to an equal share of this number. */
+    /** Soft limit on queued logins. Once it is reached, each address may queue only an equal share of this number. */
     static final int MAX_QUEUED = 1024;
 
     private static final int MAX_CACHED_FAILURES = 10_000;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // attempts are never compared, so an array component is safe
     private record Attempt(
             String user,
             byte[] password,
             String fingerprint,
             String address,
             boolean throttled,
-            CompletableFuture<Result> verdict) {}
+            CompletableFuture<Result> result) {}
 
     private final Map<String, PasswordHash> hashes = new HashMap<>();
     private final PasswordHash unknownUserHash;
@@ -79,7 +79,7 @@ public final class PasswordAuthenticator implements Authenticator {
      * Creates an authenticator.
      *
      * @param users at least one user; names must be unique
-     * @param executor runs the slow hashes; a rejected task results in a busy verdict
+     * @param executor runs the slow hashes; if it rejects a task, the login result is {@code BUSY}
      * @param rejections counts failed logins
      */
     public PasswordAuthenticator(List<User> users, Executor executor, RejectionCounters rejections) {
@@ -119,21 +119,21 @@ public final class PasswordAuthenticator implements Authenticator {
 
     @Override
     public void authenticate(String user, byte[] password, String address, Consumer<Result> callback) {
-        CompletableFuture<Result> decided = submit(user, password, fingerprint(user, password), address);
-        Result immediate = decided.getNow(null);
+        CompletableFuture<Result> pendingResult = submit(user, password, fingerprint(user, password), address);
+        Result immediate = pendingResult.getNow(null);
         if (immediate != null) { // call directly, because a future would swallow exceptions from the callback
             report(immediate, address, callback);
         } else {
-            var unused = decided.thenAccept(verdict -> report(verdict, address, callback));
+            var unused = pendingResult.thenAccept(result -> report(result, address, callback));
         }
     }
 
-    private void report(Result verdict, String address, Consumer<Result> callback) {
-        if (verdict == Result.REJECTED) {
+    private void report(Result result, String address, Consumer<Result> callback) {
+        if (result == Result.REJECTED) {
             LOG.warn("login from {} failed: wrong password or unknown user", address);
             rejections.add(RejectionReason.PASSWORD);
         }
-        callback.accept(verdict);
+        callback.accept(result);
     }
 
     private synchronized CompletableFuture<Result> submit(
@@ -149,15 +149,13 @@ public final class PasswordAuthenticator implements Authenticator {
                 failedFingerprints.remove(failedFingerprints.keySet().iterator().next());
             }
         }
-        CompletableFuture<Result> verdict = new CompletableFuture<>();
-        Attempt attempt = new Attempt(user, password, fingerprint, address, throttled, verdict);
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        Attempt attempt = new Attempt(user, password, fingerprint, address, throttled, result);
         if (!tryDecideFromCache(attempt)) {
             enqueue(attempt);
         }
         // Delay correct passwords too, or an attacker could treat any delay as a failure and move on.
-        return throttled
-                ? CompletableFuture.runAsync(() -> {}, delayedExecutor).thenCompose(paused -> verdict)
-                : verdict;
+        return throttled ? CompletableFuture.runAsync(() -> {}, delayedExecutor).thenCompose(paused -> result) : result;
     }
 
     /**
@@ -167,30 +165,30 @@ public final class PasswordAuthenticator implements Authenticator {
     private boolean tryDecideFromCache(Attempt attempt) {
         String verified = verifiedFingerprints.get(attempt.user);
         if (attempt.fingerprint.equals(verified)) {
-            attempt.verdict.complete(Result.ACCEPTED);
+            attempt.result.complete(Result.ACCEPTED);
         } else if (failedFingerprints.getOrDefault(attempt.fingerprint, false)
                 || (attempt.throttled && (verified != null || !hashes.containsKey(attempt.user)))) {
-            attempt.verdict.complete(Result.REJECTED);
+            attempt.result.complete(Result.REJECTED);
         }
-        return attempt.verdict.isDone();
+        return attempt.result.isDone();
     }
 
     private void enqueue(Attempt attempt) {
         String network = FailedLogins.network(attempt.address);
         Queue<Attempt> queue = queuesByNetwork.computeIfAbsent(network, unused -> new ArrayDeque<>());
         if (queuedCount >= MAX_QUEUED && queue.size() * queuesByNetwork.size() >= MAX_QUEUED) {
-            attempt.verdict.complete(Result.BUSY);
+            attempt.result.complete(Result.BUSY);
             return;
         }
         queue.add(attempt);
         queuedCount++;
         if (queue.size() == 1) {
-            advance(network, queue);
+            submitNext(network, queue);
         }
     }
 
     /** Submits the first login in the queue that still needs a slow hash. */
-    private void advance(String network, Queue<Attempt> queue) {
+    private void submitNext(String network, Queue<Attempt> queue) {
         while (!queue.isEmpty()) {
             Attempt first = queue.element();
             try {
@@ -199,7 +197,7 @@ public final class PasswordAuthenticator implements Authenticator {
                     return;
                 }
             } catch (RejectedExecutionException full) {
-                first.verdict.complete(Result.BUSY);
+                first.result.complete(Result.BUSY);
             }
             queue.remove();
             queuedCount--;
@@ -210,7 +208,7 @@ public final class PasswordAuthenticator implements Authenticator {
     private void verify(Attempt attempt, String network, Queue<Attempt> queue) {
         synchronized (this) {
             if (tryDecideFromCache(attempt)) { // the same credentials were verified from another queue
-                advance(network, queue);
+                submitNext(network, queue);
                 return;
             }
         }
@@ -224,8 +222,8 @@ public final class PasswordAuthenticator implements Authenticator {
             } else {
                 failedFingerprints.replace(attempt.fingerprint, true);
             }
-            attempt.verdict.complete(matches ? Result.ACCEPTED : Result.REJECTED);
-            advance(network, queue);
+            attempt.result.complete(matches ? Result.ACCEPTED : Result.REJECTED);
+            submitNext(network, queue);
         }
     }
 

@@ -95,7 +95,10 @@ public final class PasswordHash {
         return MessageDigest.isEqual(derived, hash) && valid;
     }
 
-    /** NUL is not allowed because HMAC pads its key with zeros, so trailing NULs would not change the hash. */
+    /**
+     * Returns whether the password contains NUL. Such passwords are rejected because HMAC pads its key with zeros, so
+     * trailing NULs would not change the hash.
+     */
     private static boolean containsNul(char[] password) {
         for (char c : password) {
             if (c == 0) {

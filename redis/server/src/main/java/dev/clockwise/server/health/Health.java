@@ -13,17 +13,20 @@ import java.util.function.ToDoubleFunction;
  */
 public record Health(String method, List<HealthProblem> problems) {
 
-    /** Shares are rounded to remove floating-point error, so that a total outage is exactly 0. */
+    /**
+     * Scale for rounding shares to nine decimal places. Rounding removes floating-point error, so that the readable
+     * share is exactly 0 if all keys are unavailable.
+     */
     private static final double PRECISION = 1e9;
 
     /** Returns the share of the key space that can be read, from 0 to 1. */
-    public double readable() {
+    public double readableShare() {
         return round(
                 1 - problems.stream().mapToDouble(HealthProblem::unreadable).sum());
     }
 
     /** Returns the share of the key space that can be written, from 0 to 1. */
-    public double writable() {
+    public double writableShare() {
         return round(
                 1 - problems.stream().mapToDouble(HealthProblem::unwritable).sum());
     }
@@ -45,14 +48,14 @@ public record Health(String method, List<HealthProblem> problems) {
 
     /** Returns {@code healthy}, {@code degraded}, or {@code unavailable} if no key can be read. */
     public String state() {
-        return problems.isEmpty() ? "healthy" : readable() > 0 ? "degraded" : "unavailable";
+        return problems.isEmpty() ? "healthy" : readableShare() > 0 ? "degraded" : "unavailable";
     }
 
     /** Writes the health into the current JSON object. */
     public void write(Json json) {
         json.text("state", state())
-                .number("readableShare", readable())
-                .number("writableShare", writable())
+                .number("readableShare", readableShare())
+                .number("writableShare", writableShare())
                 .text("method", method)
                 .objects(
                         "problems",

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 /** Computes a router's {@link Health} from its routing table, node connections and topology source. Thread-safe. */
 public final class HealthMonitor {
 
-    /** Routing the sample keys is expensive, so a result is reused for this long if its inputs are unchanged. */
+    /**
+     * Maximum age of a cached result whose inputs are unchanged. Results are cached because computing one may route
+     * thousands of sample keys.
+     */
     private static final long MAX_CACHE_AGE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final RedisRouter router;
@@ -75,7 +78,8 @@ public final class HealthMonitor {
         List<HealthProblem> knownProblems = new ArrayList<>();
         for (Node node : table.active()) {
             String failure = loop.connectFailure(node);
-            // Not with replication, where a single refused connection already takes the node out of routing.
+            // A node that refuses only new connections still serves keys, except with replication, which stops routing
+            // to a node after one refused connection.
             if (failure != null && table.membership() == null && probe.isPartlyConnected(node)) {
                 knownProblems.add(new HealthProblem(
                         HealthCause.NODE_REFUSES, node, "existing connections work, but new ones fail: " + failure));
@@ -123,7 +127,7 @@ public final class HealthMonitor {
                     HealthCause.REPLICA_OUT_OF_SYNC,
                     Node.of(member.id()),
                     Objects.requireNonNullElse(
-                            router.replication().problem(),
+                            router.replicationMeter().problem(),
                             "the node is " + member.state().word())));
         }
         if (source instanceof ClusterSource cluster) {

@@ -104,22 +104,22 @@ final class ImpactCalculator {
 
     private void addKey(byte[] key, double share) {
         Node owner = table.placement().owner(key);
-        HealthProblem read = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
-        if (read != null) {
-            add(read, share, share);
+        HealthProblem readProblem = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
+        if (readProblem != null) {
+            add(readProblem, share, share);
             return;
         }
         Route route = router.policy().route(table, owner, key, KeyPolicy.Use.WRITE);
-        HealthProblem write = problemOf(route, false);
+        HealthProblem writeProblem = problemOf(route, false);
         Membership membership = table.membership();
         if (membership != null) {
-            write = write == null ? problemAtReplicas(membership, key, false) : write;
+            writeProblem = writeProblem == null ? problemAtReplicas(membership, key, false) : writeProblem;
             if (router.fleet().options().replication().reads() == ReplicationOptions.Reads.QUORUM) {
-                read = problemOf(route, true); // quorum reads are routed like writes
-                add(read == null ? problemAtReplicas(membership, key, true) : read, share, 0);
+                readProblem = problemOf(route, true); // quorum reads are routed like writes
+                add(readProblem == null ? problemAtReplicas(membership, key, true) : readProblem, share, 0);
             }
         }
-        add(write, 0, share);
+        add(writeProblem, 0, share);
     }
 
     private @Nullable HealthProblem problemAtReplicas(Membership membership, byte[] key, boolean isRead) {

@@ -25,9 +25,9 @@ record NodeFault(HealthCause cause, String detail, boolean failsReads) {
     /** Classifies the reason why the router cannot connect to a node. */
     static NodeFault ofConnectFailure(Node node, String reason) {
         HealthCause cause = HealthCause.NODE_DOWN;
-        if (reason.equals(ReplicationException.LOST_TEXT)) {
+        if (reason.equals(ReplicationException.DATA_LOST_REASON)) {
             cause = HealthCause.NODE_FLUSHED;
-        } else if (reason.startsWith(Fencing.FENCED)) {
+        } else if (reason.startsWith(Fencing.FENCED_REASON_PREFIX)) {
             cause = HealthCause.STALE_TOPOLOGY;
         } else if (NodeAddress.of(node).host().equals(NodeAddress.UNKNOWN_HOST)) {
             cause = HealthCause.UNCOVERED_SLOTS;

@@ -45,8 +45,8 @@ final class WriteProbe {
     }
 
     /**
-     * A probe key for each Redis Cluster slot. The key must belong to the node, or it is redirected before the write is
-     * validated.
+     * Provides a probe key for each Redis Cluster slot. A node redirects a key that it does not own without checking
+     * whether it can accept writes.
      */
     private static final class SlotKeys {
         static final int[] SUFFIXES = new int[ClusterView.SLOTS];
@@ -96,7 +96,7 @@ final class WriteProbe {
         NodeConnection connection =
                 existing == null || existing.isClosed() ? loop.openExclusive(node, RedisProtocol.CONTROL) : existing;
         connections.put(endpoint, connection);
-        if (connection.pending() > 0) {
+        if (connection.pendingCount() > 0) {
             return;
         }
         // Name the connection, or a move would mistake it for a client that bypasses the routers. Repeat after a fault,
@@ -133,7 +133,7 @@ final class WriteProbe {
         }
     }
 
-    /** Closes the connections to all other nodes and clears their faults. */
+    /** Discards the connections and faults of all nodes except the given ones. */
     void keepOnly(Set<Endpoint> nodes) {
         connections.forEach((endpoint, connection) -> {
             if (!nodes.contains(endpoint)) {

@@ -41,7 +41,7 @@ public final class HotKeyDetector implements KeySamples {
     private static final double MIN_RATE = 100;
     private static final double HOT_LOAD_FRACTION = 0.1;
 
-    /** Fewer samples could be noise. */
+    /** Minimum number of samples before a key can become hot. Fewer samples could be noise. */
     private static final int MIN_SAMPLES = 8;
 
     private static final int MAX_HOT_KEYS = NearCache.MAX_KEYS;
@@ -50,7 +50,7 @@ public final class HotKeyDetector implements KeySamples {
     private record HotState(long hotSinceNanos, long lastActiveNanos, double rate) {}
 
     /** The command counts of one key since {@code startNanos}. */
-    private static final class Count {
+    private static final class KeyCounts {
 
         long total;
         long cacheable;
@@ -64,7 +64,7 @@ public final class HotKeyDetector implements KeySamples {
     /** One bucket per second, oldest first. Seconds without samples have no bucket. */
     private final Deque<SampleBucket> buckets = new ArrayDeque<>();
 
-    private final Map<SampledKey, HotState> hot = new HashMap<>();
+    private final Map<SampledKey, HotState> hotKeys = new HashMap<>();
 
     /** Creates a detector that uses the given nanosecond clock. */
     public HotKeyDetector(LongSupplier clock) {
@@ -96,66 +96,67 @@ public final class HotKeyDetector implements KeySamples {
 
     @Override
     public void add(byte[] key, Access access, Node node, int commands) {
-        SampleBucket.KeyAccess use = new SampleBucket.KeyAccess(new SampledKey(key), access, node.id());
+        SampleBucket.KeyAccess keyAccess = new SampleBucket.KeyAccess(new SampledKey(key), access, node.id());
         synchronized (this) {
-            long now = clock.getAsLong();
+            long nowNanos = clock.getAsLong();
             SampleBucket last = buckets.peekLast();
-            if (last == null || now - last.startNanos >= NANOS_PER_SECOND) {
+            if (last == null || nowNanos - last.startNanos >= NANOS_PER_SECOND) {
                 if (last != null) {
                     last.seal();
                 }
-                expireBuckets(now);
-                last = new SampleBucket(now);
+                expireBuckets(nowNanos);
+                last = new SampleBucket(nowNanos);
                 buckets.add(last);
             }
-            last.add(use, commands);
+            last.add(keyAccess, commands);
         }
     }
 
-    private void expireBuckets(long now) {
-        buckets.removeIf(bucket -> now - bucket.startNanos > WINDOW.toNanos() + NANOS_PER_SECOND);
+    private void expireBuckets(long nowNanos) {
+        buckets.removeIf(bucket -> nowNanos - bucket.startNanos > WINDOW.toNanos() + NANOS_PER_SECOND);
     }
 
     /**
-     * Updates the set of hot keys and returns those that should be in the near cache. {@code cached} holds the keys
-     * that already are.
+     * Updates the set of hot keys and returns those that should be in the near cache.
+     *
+     * @param cached the keys that are currently in the near cache
      */
     synchronized Set<SampledKey> review(Set<SampledKey> cached) {
-        long now = clock.getAsLong();
-        expireBuckets(now);
-        if (buckets.isEmpty() && hot.isEmpty()) {
+        long nowNanos = clock.getAsLong();
+        expireBuckets(nowNanos);
+        if (buckets.isEmpty() && hotKeys.isEmpty()) {
             return Set.of();
         }
         // The short window detects new keys quickly; the full window detects keys with few samples.
-        for (long span : List.of(2 * NANOS_PER_SECOND, WINDOW.toNanos() + NANOS_PER_SECOND)) {
+        for (long windowNanos : List.of(2 * NANOS_PER_SECOND, WINDOW.toNanos() + NANOS_PER_SECOND)) {
             List<SampleBucket> recent = buckets.stream()
-                    .filter(bucket -> now - bucket.startNanos <= span)
+                    .filter(bucket -> nowNanos - bucket.startNanos <= windowNanos)
                     .toList();
             double total = recent.stream()
                     .flatMap(bucket -> bucket.commandsByNode().values().stream())
                     .mapToLong(Long::longValue)
                     .sum();
             counts(recent).forEach((key, count) -> {
-                double rate = rate(count.total, recent.get(0).startNanos, now);
+                double rate = rate(count.total, recent.get(0).startNanos, nowNanos);
                 double heat =
                         Math.max(rate / HOT_RATE, Math.min(rate / MIN_RATE, count.total / total / HOT_LOAD_FRACTION));
-                HotState before = hot.get(key);
+                HotState before = hotKeys.get(key);
                 boolean qualifies = heat >= 1 && count.total >= MIN_SAMPLES * Sampler.MEAN_INTERVAL;
                 if (before == null
-                        ? qualifies && isRecent(key, now) && ensureCapacity(rate)
-                        : heat >= 0.5 && span == 2 * NANOS_PER_SECOND) {
-                    hot.put(key, new HotState(before == null ? now : before.hotSinceNanos(), now, rate));
+                        ? qualifies && isRecent(key, nowNanos) && ensureCapacity(rate)
+                        : heat >= 0.5 && windowNanos == 2 * NANOS_PER_SECOND) {
+                    hotKeys.put(key, new HotState(before == null ? nowNanos : before.hotSinceNanos(), nowNanos, rate));
                 }
             });
         }
-        hot.values().removeIf(heat -> now - heat.lastActiveNanos() > COOLDOWN_NANOS);
-        return hot.isEmpty()
+        hotKeys.values().removeIf(heat -> nowNanos - heat.lastActiveNanos() > COOLDOWN_NANOS);
+        return hotKeys.isEmpty()
                 ? Set.of()
                 : busiest(Integer.MAX_VALUE).stream()
                         .filter(load -> load.remedy() == KeyLoad.Remedy.NEAR_CACHE
                                 || (cached.contains(load.key())
-                                        && load.hotFor() != null
-                                        && load.writes() <= load.cacheable() / 4))
+                                        && load.hotDuration() != null
+                                        && load.writes() <= load.cacheableReads() / 4))
                         .map(KeyLoad::key)
                         .collect(Collectors.toCollection(LinkedHashSet::new));
     }
@@ -165,56 +166,56 @@ public final class HotKeyDetector implements KeySamples {
      * least twice its rate.
      */
     private boolean ensureCapacity(double rate) {
-        if (hot.size() == MAX_HOT_KEYS) {
-            hot.entrySet().stream()
+        if (hotKeys.size() == MAX_HOT_KEYS) {
+            hotKeys.entrySet().stream()
                     .min(Comparator.comparingDouble(entry -> entry.getValue().rate()))
                     .filter(coolest -> 2 * coolest.getValue().rate() <= rate)
                     .map(Map.Entry::getKey)
-                    .ifPresent(hot::remove);
+                    .ifPresent(hotKeys::remove);
         }
-        return hot.size() < MAX_HOT_KEYS;
+        return hotKeys.size() < MAX_HOT_KEYS;
     }
 
-    private boolean isRecent(SampledKey key, long now) {
+    private boolean isRecent(SampledKey key, long nowNanos) {
         return buckets.stream()
-                .filter(bucket -> now - bucket.startNanos <= 2 * NANOS_PER_SECOND)
-                .anyMatch(bucket -> bucket.frequent().keySet().stream()
-                        .anyMatch(use -> use.key().equals(key)));
+                .filter(bucket -> nowNanos - bucket.startNanos <= 2 * NANOS_PER_SECOND)
+                .anyMatch(bucket -> bucket.frequentItems().keySet().stream()
+                        .anyMatch(keyAccess -> keyAccess.key().equals(key)));
     }
 
-    private static Map<SampledKey, Count> counts(Collection<SampleBucket> selected) {
-        Map<SampledKey, Count> counts = new HashMap<>();
+    private static Map<SampledKey, KeyCounts> counts(Collection<SampleBucket> selected) {
+        Map<SampledKey, KeyCounts> counts = new HashMap<>();
         for (SampleBucket bucket : selected) {
-            bucket.frequent().forEach((use, commands) -> {
-                Count count = counts.computeIfAbsent(use.key(), key -> {
-                    Count first = new Count();
+            bucket.frequentItems().forEach((keyAccess, commands) -> {
+                KeyCounts count = counts.computeIfAbsent(keyAccess.key(), key -> {
+                    KeyCounts first = new KeyCounts();
                     first.startNanos = bucket.startNanos;
                     return first;
                 });
                 count.total += commands;
-                count.cacheable += use.access() == Access.CACHEABLE ? commands : 0;
-                count.writes += use.access() == Access.WRITE ? commands : 0;
-                count.node = use.node();
+                count.cacheable += keyAccess.access() == Access.CACHEABLE ? commands : 0;
+                count.writes += keyAccess.access() == Access.WRITE ? commands : 0;
+                count.node = keyAccess.node();
             });
         }
         return counts;
     }
 
-    private static double rate(long commands, long startNanos, long now) {
-        return (double) commands * NANOS_PER_SECOND / Math.max(NANOS_PER_SECOND, now - startNanos);
+    private static double rate(long commands, long startNanos, long nowNanos) {
+        return (double) commands * NANOS_PER_SECOND / Math.max(NANOS_PER_SECOND, nowNanos - startNanos);
     }
 
     /** Returns the busiest keys, busiest first. A hot key's rates are averaged from its first sample in the window. */
     public synchronized List<KeyLoad> busiest(int limit) {
-        long now = clock.getAsLong();
-        expireBuckets(now);
+        long nowNanos = clock.getAsLong();
+        expireBuckets(nowNanos);
         List<KeyLoad> loads = new ArrayList<>();
         counts(buckets).forEach((key, count) -> {
-            HotState heat = hot.get(key);
-            if (heat == null && count.total < 3 * Sampler.MEAN_INTERVAL) {
+            HotState hotState = hotKeys.get(key);
+            if (hotState == null && count.total < 3 * Sampler.MEAN_INTERVAL) {
                 return;
             }
-            long startNanos = heat == null ? buckets.getFirst().startNanos : count.startNanos;
+            long startNanos = hotState == null ? buckets.getFirst().startNanos : count.startNanos;
             long nodeCommands = buckets.stream()
                     .filter(bucket -> bucket.startNanos - startNanos >= 0)
                     .mapToLong(bucket -> bucket.commandsByNode().getOrDefault(count.node, 0L))
@@ -222,25 +223,25 @@ public final class HotKeyDetector implements KeySamples {
             loads.add(new KeyLoad(
                     key,
                     count.node,
-                    rate(count.cacheable, startNanos, now),
-                    rate(count.total - count.writes, startNanos, now),
-                    rate(count.writes, startNanos, now),
+                    rate(count.cacheable, startNanos, nowNanos),
+                    rate(count.total - count.writes, startNanos, nowNanos),
+                    rate(count.writes, startNanos, nowNanos),
                     Math.min(1, (double) count.total / Math.max(1, nodeCommands)),
-                    heat == null ? null : Duration.ofNanos(now - heat.hotSinceNanos())));
+                    hotState == null ? null : Duration.ofNanos(nowNanos - hotState.hotSinceNanos())));
         });
-        loads.sort(Comparator.comparingDouble(KeyLoad::commands).reversed());
+        loads.sort(Comparator.comparingDouble(KeyLoad::commandsPerSecond).reversed());
         return List.copyOf(loads.subList(0, Math.min(limit, loads.size())));
     }
 
     /** Returns commands per second by node id, including commands served by the near cache. */
     public synchronized Map<String, Double> nodeRates() {
-        long now = clock.getAsLong();
-        expireBuckets(now);
+        long nowNanos = clock.getAsLong();
+        expireBuckets(nowNanos);
         Map<String, Double> rates = new TreeMap<>();
         for (SampleBucket bucket : buckets) {
             bucket.commandsByNode()
                     .forEach((node, commands) ->
-                            rates.merge(node, rate(commands, buckets.getFirst().startNanos, now), Double::sum));
+                            rates.merge(node, rate(commands, buckets.getFirst().startNanos, nowNanos), Double::sum));
         }
         return rates;
     }

@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the key
  * @param node the id of the node that serves it
- * @param cacheable the rate of GET, HGET and HGETALL
+ * @param cacheableReads the rate of GET, HGET and HGETALL
  * @param reads the rate of all reads
  * @param writes the rate of writes
  * @param shareOfNodeLoad the key's fraction of its node's load, from 0 to 1
- * @param hotFor how long the key has been hot, or null if it is not hot
+ * @param hotDuration how long the key has been hot, or null if it is not hot
  */
 public record KeyLoad(
         SampledKey key,
         String node,
-        double cacheable,
+        double cacheableReads,
         double reads,
         double writes,
         double shareOfNodeLoad,
-        @Nullable Duration hotFor) {
+        @Nullable Duration hotDuration) {
 
-    /** Every write invalidates the cached value, so caching gains little above this fraction of writes. */
+    /** Highest fraction of writes at which the near cache is recommended. Every write invalidates the cached value. */
     private static final double MAX_WRITE_FRACTION = 0.1;
 
     /** The recommended mitigation for a key. */
@@ -40,16 +40,16 @@ public record KeyLoad(
     }
 
     /** Returns the combined rate of reads and writes. */
-    public double commands() {
+    public double commandsPerSecond() {
         return reads + writes;
     }
 
     /** Returns the recommended mitigation. */
     public Remedy remedy() {
-        if (hotFor == null) {
+        if (hotDuration == null) {
             return Remedy.NONE;
         }
-        return key.isComplete() && cacheable >= reads / 2 && writes <= MAX_WRITE_FRACTION * commands()
+        return key.isComplete() && cacheableReads >= reads / 2 && writes <= MAX_WRITE_FRACTION * commandsPerSecond()
                 ? Remedy.NEAR_CACHE
                 : Remedy.SUB_KEYS;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The key samples collected during one second. Not thread-safe. */
 final class SampleBucket {
 
-    /** The sketch tracks up to three quarters of this many items. */
+    /** Size of the sketch's hash map. The sketch tracks up to three quarters of this many items. */
     private static final int SKETCH_SIZE = 1024;
 
     /** An item is frequent if its count exceeds the total divided by this value, which bounds the number of results. */
@@ -27,8 +27,8 @@ final class SampleBucket {
 
     private @Nullable ItemsSketch<KeyAccess> sketch;
 
-    /** The cached result of {@link #frequent()}. */
-    private Map<KeyAccess, Long> frequent = Map.of();
+    /** The cached result of {@link #frequentItems()}. */
+    private Map<KeyAccess, Long> frequentItems = Map.of();
 
     private boolean changed;
 
@@ -48,19 +48,19 @@ final class SampleBucket {
     }
 
     /** Returns a lower bound on the command count of each frequent item. */
-    Map<KeyAccess, Long> frequent() {
+    Map<KeyAccess, Long> frequentItems() {
         if (changed && sketch != null) {
             changed = false;
-            frequent = Stream.of(sketch.getFrequentItems(
+            frequentItems = Stream.of(sketch.getFrequentItems(
                             sketch.getStreamLength() / FREQUENCY_DIVISOR, ErrorType.NO_FALSE_POSITIVES))
                     .collect(Collectors.toMap(ItemsSketch.Row::getItem, ItemsSketch.Row::getLowerBound));
         }
-        return frequent;
+        return frequentItems;
     }
 
     /** Keeps only the frequent items and releases the sketch. Called when the second has ended. */
     void seal() {
-        frequent = frequent();
+        frequentItems = frequentItems();
         sketch = null;
     }
 }

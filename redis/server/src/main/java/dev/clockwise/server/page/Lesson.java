@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The sample data for the web UI's interactive lesson on consistent hashing: nodes A to E and keys {@code user:0},
- * {@code user:1}, … on a textbook MD5 ring. Independent of the router's real topology. Thread-safe.
+ * The sample data for the lesson, the web UI's interactive tutorial on consistent hashing: nodes A to E and keys
+ * {@code user:0}, {@code user:1}, … on a textbook MD5 ring. Independent of the router's real topology. Thread-safe.
  */
 public final class Lesson {
 

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real Redis server that acts as node D in the web UI's lesson. It is started on first use and receives no router
- * traffic. Scenes run one at a time, each on an empty server, and return a function that writes their results as JSON.
- * Thread-safe.
+ * A real Redis server that acts as node D in the lesson (the web UI's interactive tutorial). It is started on first use
+ * and receives no router traffic. Demonstrations run one at a time, each on an empty server, and return a function that
+ * writes their results as JSON. Thread-safe.
  */
 public final class LessonRedis implements AutoCloseable {
 
@@ -37,10 +37,10 @@ public final class LessonRedis implements AutoCloseable {
     private static final String NEW_KEY = "owl";
     private static final String MISSED_KEY = "user:42";
 
-    /** Large enough that Redis's own overhead does not affect how many keys fit. */
+    /** Size of each value, large enough that Redis's own overhead does not affect how many keys fit. */
     private static final int VALUE_BYTES = 1_000_000;
 
-    /** Well above the one-second resolution of Redis's idle time. */
+    /** Difference in idle time between consecutive keys, well above Redis's resolution of one second. */
     private static final int SECONDS_BETWEEN_KEYS = 10;
 
     /** The assumed latency of a database query. There is no real database, as the page points out. */
@@ -60,9 +60,9 @@ public final class LessonRedis implements AutoCloseable {
     public Consumer<Json> runCacheMiss() throws IOException, InterruptedException {
         return run(redis -> {
             List<Step> steps = List.of(
-                    timed(redis, "GET", MISSED_KEY),
-                    timed(redis, "SET", MISSED_KEY, "Ada"),
-                    timed(redis, "GET", MISSED_KEY));
+                    executeTimed(redis, "GET", MISSED_KEY),
+                    executeTimed(redis, "SET", MISSED_KEY, "Ada"),
+                    executeTimed(redis, "GET", MISSED_KEY));
             return json -> json.text("key", MISSED_KEY)
                     .number("databaseMicros", DATABASE_MICROS)
                     .array(
@@ -74,7 +74,7 @@ public final class LessonRedis implements AutoCloseable {
         });
     }
 
-    private static Step timed(BlockingNodeClient redis, String... arguments) {
+    private static Step executeTimed(BlockingNodeClient redis, String... arguments) {
         long start = System.nanoTime();
         Value reply = redis.call((Object[]) arguments);
         long micros = (System.nanoTime() - start) / 1_000;
@@ -87,15 +87,15 @@ public final class LessonRedis implements AutoCloseable {
      */
     public Consumer<Json> runEviction(int readIndex) throws IOException, InterruptedException {
         return run(redis -> {
-            fill(redis);
+            fillMemory(redis);
             Map<String, Long> before = idleSeconds(redis);
             redis.call("GET", KEYS.get(readIndex));
-            addLarge(redis, NEW_KEY);
+            addLargeValue(redis, NEW_KEY);
             Map<String, Long> after = idleSeconds(redis); // Redis evicts before it runs the next command
             return json -> json.text("read", KEYS.get(readIndex))
                     .text("added", NEW_KEY)
-                    .object("before", () -> before.forEach(json::count))
-                    .object("after", () -> after.forEach(json::count));
+                    .object("before", () -> before.forEach(json::numberOrNull))
+                    .object("after", () -> after.forEach(json::numberOrNull));
         });
     }
 
@@ -103,8 +103,8 @@ public final class LessonRedis implements AutoCloseable {
      * Fills the memory, leaving space for half a value. RESTORE sets each key's idle time, which avoids waiting for the
      * keys to age.
      */
-    private static void fill(BlockingNodeClient redis) {
-        addLarge(redis, KEYS.get(0));
+    private static void fillMemory(BlockingNodeClient redis) {
+        addLargeValue(redis, KEYS.get(0));
         Value value = redis.call("DUMP", KEYS.get(0));
         for (int i = 0; i < KEYS.size(); i++) {
             int idle = (KEYS.size() - i) * SECONDS_BETWEEN_KEYS;
@@ -115,7 +115,7 @@ public final class LessonRedis implements AutoCloseable {
     }
 
     /** Creates a large value with SETRANGE, because a large SET would also use memory for its query buffer. */
-    private static void addLarge(BlockingNodeClient redis, String key) {
+    private static void addLargeValue(BlockingNodeClient redis, String key) {
         redis.call("SETRANGE", key, VALUE_BYTES - 1, "x");
     }
 

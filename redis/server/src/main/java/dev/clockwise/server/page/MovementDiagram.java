@@ -74,8 +74,8 @@ public final class MovementDiagram {
 
     /** Writes the diagram into the current JSON object. */
     public void write(Json json) {
-        boolean ring = !movement.arcs().isEmpty() && movement.arcs().size() <= maxArcs;
-        json.text("layout", ring ? "ring" : "wheel")
+        boolean useRingLayout = !movement.arcs().isEmpty() && movement.arcs().size() <= maxArcs;
+        json.text("layout", useRingLayout ? "ring" : "wheel")
                 .text("method", movement.method().toString())
                 .number("moved", movement.moved().toDouble())
                 .objects("nodes", ids, id -> {
@@ -85,7 +85,7 @@ public final class MovementDiagram {
                 })
                 .objects(
                         "arcs",
-                        ring ? ring() : wheel(),
+                        useRingLayout ? layOutRing() : layOutWheel(),
                         arc -> json.number("from", rounded(arc.from))
                                 .number("to", rounded(arc.to))
                                 .number("before", arc.before)
@@ -100,7 +100,7 @@ public final class MovementDiagram {
                         .number("asked", owned.ideal().toDouble()));
     }
 
-    private List<DrawnArc> ring() {
+    private List<DrawnArc> layOutRing() {
         Space space = movement.after().ownership().space();
         double onePosition = 1 / space.size().doubleValue();
         List<DrawnArc> arcs = new ArrayList<>();
@@ -112,16 +112,16 @@ public final class MovementDiagram {
         return arcs;
     }
 
-    private List<DrawnArc> wheel() {
+    private List<DrawnArc> layOutWheel() {
         List<Segment> segments = movingSegments();
-        Map<Integer, Double> staying = new TreeMap<>(Map.of(NO_OWNER, 1.0));
+        Map<Integer, Double> unmovedShares = new TreeMap<>(Map.of(NO_OWNER, 1.0));
         for (Balance.NodeShare nodeShare : before.values()) {
-            staying.put(indexOf(nodeShare.node()), nodeShare.share().toDouble());
-            staying.merge(NO_OWNER, -nodeShare.share().toDouble(), Double::sum);
+            unmovedShares.put(indexOf(nodeShare.node()), nodeShare.share().toDouble());
+            unmovedShares.merge(NO_OWNER, -nodeShare.share().toDouble(), Double::sum);
         }
-        segments.forEach(segment -> staying.merge(segment.before, -segment.share, Double::sum));
-        staying.values().removeIf(share -> share < 1e-12);
-        staying.forEach((node, share) -> segments.add(new Segment(share, node, node)));
+        segments.forEach(segment -> unmovedShares.merge(segment.before, -segment.share, Double::sum));
+        unmovedShares.values().removeIf(share -> share < 1e-12);
+        unmovedShares.forEach((node, share) -> segments.add(new Segment(share, node, node)));
 
         // Normalize, because sampled flows and exact shares may not add up to exactly 1.
         double total = segments.stream().mapToDouble(Segment::share).sum();
@@ -138,16 +138,16 @@ public final class MovementDiagram {
     /** Returns a segment for each of the largest flows, and merges the rest by source node. */
     private List<Segment> movingSegments() {
         List<Segment> segments = new ArrayList<>();
-        Map<Integer, Double> smaller = new TreeMap<>();
+        Map<Integer, Double> mergedShares = new TreeMap<>();
         for (Flow flow : movement.flows()) {
             if (segments.size() < maxArcs) {
                 segments.add(new Segment(flow.share().toDouble(), indexOf(flow.from()), indexOf(flow.to())));
             } else {
-                smaller.merge(indexOf(flow.from()), flow.share().toDouble(), Double::sum);
+                mergedShares.merge(indexOf(flow.from()), flow.share().toDouble(), Double::sum);
             }
         }
         segments.sort(Comparator.comparingInt(Segment::after).thenComparingInt(Segment::before));
-        smaller.forEach((node, share) -> segments.add(new Segment(share, node, SEVERAL_OWNERS)));
+        mergedShares.forEach((node, share) -> segments.add(new Segment(share, node, SEVERAL_OWNERS)));
         return segments;
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class PageFiles {
 
-    /** Allows only same-origin resources, and only lit-html may create markup from strings. */
+    /** The policy that restricts pages to same-origin resources and lets only lit-html create markup from strings. */
     public static final String CONTENT_SECURITY_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
@@ -27,7 +27,7 @@ public final class PageFiles {
 
     private static final String LIT_HTML_RESOURCE = "/META-INF/resources/webjars/lit-html/3.3.2/lit-html.js";
 
-    /** The JavaScript modules shared by the lesson and the plan page. */
+    /** The JavaScript modules shared by the interactive tutorial and the plan page. */
     private static final List<String> SHARED_MODULES =
             List.of("lit-html.js", "motion.js", "parts.js", "ring.js", "stage.js");
 
@@ -35,7 +35,7 @@ public final class PageFiles {
 
     private PageFiles() {}
 
-    /** Returns the names of the files that {@link #index} and {@link #fleet} load. */
+    /** Returns the names of the files that {@link #tutorialHtml} and {@link #fleetHtml} load. */
     public static List<String> names() {
         return Stream.concat(
                         SHARED_MODULES.stream(),
@@ -56,20 +56,22 @@ public final class PageFiles {
     }
 
     /**
-     * Returns the lesson's HTML, configured with whether a token is required and whether a {@link LessonRedis} is
-     * available.
+     * Returns the HTML of the interactive tutorial.
+     *
+     * @param requiresToken whether the admin API requires a token
+     * @param hasRedis whether a {@link LessonRedis} is available
      */
-    public static String index(boolean requiresToken, boolean hasRedis) {
+    public static String tutorialHtml(boolean requiresToken, boolean hasRedis) {
         return read("index.html")
                 .replace("{{token}}", Boolean.toString(requiresToken))
                 .replace("{{redis}}", Boolean.toString(hasRedis));
     }
 
     /**
-     * Returns the HTML of the fleet view, which reuses the lesson's template with a different script and stylesheet.
+     * Returns the HTML of the fleet view, which reuses the tutorial's template with a different script and stylesheet.
      */
-    public static String fleet(boolean requiresToken) {
-        return index(requiresToken, false)
+    public static String fleetHtml(boolean requiresToken) {
+        return tutorialHtml(requiresToken, false)
                 .replace("see why keys barely move", "your fleet")
                 .replace("<script", "<link rel=\"stylesheet\" href=\"page/fleet.css\">\n<script")
                 .replace("page/lesson.js", "page/fleet.js");
@@ -103,7 +105,7 @@ public final class PageFiles {
     }
 
     /** Returns a self-contained HTML page for a plan. {@code plan.js} reads the embedded JSON. */
-    public static String plan(String json) {
+    public static String planHtml(String json) {
         String modules = Stream.concat(SHARED_MODULES.stream(), Stream.of("plan.js"))
                 .map(name -> "\"page/" + name + "\": \"" + dataUrl(name) + "\"")
                 .collect(Collectors.joining(",\n"));

@@ -42,16 +42,16 @@ class ServerDocumentTest {
         assertThat(admin.tls())
                 .isEqualTo(new PemFiles(Path.of("/etc/clockwise/admin.crt"), Path.of("/etc/clockwise/admin.key")));
         assertThat(document.threads()).isEqualTo(2);
-        assertThat(document.drain()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(document.drainTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(document.clusters()).extracting(ClusterSettings::name).containsExactly("sessions", "cache");
         ClusterSettings cluster = document.clusters().get(0);
-        assertThat(cluster.listen().getAddress()).isEqualTo(InetAddress.getByAddress(new byte[] {10, 0, 0, 5}));
-        assertThat(cluster.listen().getPort()).isEqualTo(6379);
+        assertThat(cluster.listenAddress().getAddress()).isEqualTo(InetAddress.getByAddress(new byte[] {10, 0, 0, 5}));
+        assertThat(cluster.listenAddress().getPort()).isEqualTo(6379);
         assertThat(cluster.topology()).isEqualTo("/etc/clockwise/sessions.yaml");
         assertThat(cluster.policy()).isEqualTo(FailurePolicy.REROUTE);
         assertThat(cluster.rerouteTtl()).isEqualTo(Duration.ofSeconds(20));
         assertThat(cluster.multiKeyRule()).isEqualTo(MultiKeyRule.SAME_NODE);
-        assertThat(cluster.checks()).isEqualTo(new Checks(Duration.ofMillis(500), 4, 2));
+        assertThat(cluster.healthChecks()).isEqualTo(new Checks(Duration.ofMillis(500), 4, 2));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofMillis(300), Duration.ofSeconds(2)));
         assertThat(cluster.limits())
                 .isEqualTo(new ClientLimits(
@@ -66,7 +66,7 @@ class ServerDocumentTest {
         assertThat(cluster.users())
                 .singleElement()
                 .satisfies(user -> assertThat(user.name()).isEqualTo("default"));
-        assertThat(cluster.allow()).hasToString("[10.0.0.0/8, fd00::/8]");
+        assertThat(cluster.allowedNetworks()).hasToString("[10.0.0.0/8, fd00::/8]");
         assertThat(cluster.tls())
                 .isEqualTo(new PemFiles(Path.of("/etc/clockwise/server.crt"), Path.of("/etc/clockwise/server.key")));
         assertThat(cluster.insecure()).isTrue();
@@ -111,21 +111,21 @@ class ServerDocumentTest {
         assertThat(admin.address().getPort()).isEqualTo(7070);
         assertThat(admin.address().getAddress().isLoopbackAddress()).isTrue();
         assertThat(admin.token()).isNull();
-        assertThat(document.drain()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(document.drainTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(document.threads()).isBetween(1, 8);
         ClusterSettings cluster = document.clusters().get(0);
-        assertThat(cluster.listen().getPort()).isEqualTo(7379);
-        assertThat(cluster.listen().getAddress().isLoopbackAddress()).isTrue();
+        assertThat(cluster.listenAddress().getPort()).isEqualTo(7379);
+        assertThat(cluster.listenAddress().getAddress().isLoopbackAddress()).isTrue();
         assertThat(cluster.policy()).isEqualTo(FailurePolicy.FAIL_FAST);
         assertThat(cluster.multiKeyRule()).isEqualTo(MultiKeyRule.SAME_TAG);
         assertThat(cluster.rerouteTtl()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(cluster.checks()).isEqualTo(new Checks(Duration.ofSeconds(1), 3, 3));
+        assertThat(cluster.healthChecks()).isEqualTo(new Checks(Duration.ofSeconds(1), 3, 3));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(5)));
         assertThat(cluster.limits()).isEqualTo(ClientLimits.DEFAULT);
         assertThat(cluster.replication()).isEqualTo(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20));
         assertThat(cluster.hotKeys()).isEqualTo(new HotKeyOptions(true, HotKeyOptions.Names.HIDDEN, null));
         assertThat(cluster.users()).isEmpty();
-        assertThat(cluster.allow()).isEmpty();
+        assertThat(cluster.allowedNetworks()).isEmpty();
         assertThat(cluster.tls()).isNull();
         assertThat(cluster.insecure()).isFalse();
         assertThat(cluster.isExposed()).isFalse();
@@ -142,8 +142,8 @@ class ServerDocumentTest {
                 """, FILE);
         assertThat(document.admin()).isNull();
         ClusterSettings cluster = document.clusters().get(0);
-        assertThat(cluster.checks().period()).isNull();
-        assertThat(cluster.limits().rate()).isZero();
+        assertThat(cluster.healthChecks().period()).isNull();
+        assertThat(cluster.limits().maxCommandsPerSecond()).isZero();
         assertThat(cluster.limits().idleTimeout()).isNull();
         assertThat(cluster.isExposed()).isFalse();
     }

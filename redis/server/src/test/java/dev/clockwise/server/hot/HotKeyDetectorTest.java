@@ -68,7 +68,7 @@ class HotKeyDetectorTest {
         assertThat(busiest.stream().map(HotKeyDetectorTest::name))
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 10).mapToObj(i -> "key:" + i).toList());
-        assertThat(busiest.get(0).commands()).isCloseTo(500_000 / sums[sums.length - 1], withinPercentage(10));
+        assertThat(busiest.get(0).commandsPerSecond()).isCloseTo(500_000 / sums[sums.length - 1], withinPercentage(10));
         assertThat(hot.nodeRates().get("a")).isCloseTo(500_000, withinPercentage(3));
     }
 

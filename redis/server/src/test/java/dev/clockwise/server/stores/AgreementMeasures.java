@@ -33,8 +33,8 @@ class AgreementMeasures {
     @ValueSource(strings = {"zk", "etcd"})
     void ensemble(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 3)) {
-            propagation(scheme, ensemble.name("/site"), 200, 101);
-            largest(scheme, ensemble.name("/large"));
+            propagation(scheme, ensemble.storeUri("/site"), 200, 101);
+            largest(scheme, ensemble.storeUri("/large"));
         }
     }
 

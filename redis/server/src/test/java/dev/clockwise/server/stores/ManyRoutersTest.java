@@ -44,11 +44,12 @@ class ManyRoutersTest {
     private void start(String scheme) throws Exception {
         this.scheme = scheme;
         ensemble = Ensemble.start(scheme, 3);
-        name = ensemble.name("/site");
+        name = ensemble.storeUri("/site");
         for (int port : ensemble.ports()) {
             proxies.add(FaultProxy.start(port));
         }
-        routers.start(name, ensemble.name(proxies.stream().map(FaultProxy::port).toList(), "/site"));
+        routers.start(
+                name, ensemble.storeUri(proxies.stream().map(FaultProxy::port).toList(), "/site"));
         routers.startClients();
     }
 
@@ -129,7 +130,7 @@ class ManyRoutersTest {
 
     private void clientsSeeNoFaultOfTheStore() throws Exception {
         try (TopologySource writer = TopologySource.open(name)) {
-            int leader = ensemble.leader();
+            int leader = ensemble.awaitLeader();
             ensemble.kill(leader);
             recover(writer, "the leader is killed");
             ensemble.restart(leader);
@@ -138,11 +139,11 @@ class ManyRoutersTest {
             ensemble.invalidateWatches();
             recover(writer, scheme.equals("zk") ? "all sessions expire" : "compacted under the watches");
 
-            proxies.get(0).setFault(NetworkFault.DEAF);
+            proxies.get(0).setFault(NetworkFault.STALLED);
             recover(writer, "one member goes silent for 10 routers, and stays so");
 
             for (FaultProxy proxy : proxies) {
-                proxy.setFault(NetworkFault.MUTE);
+                proxy.setFault(NetworkFault.DROP_REPLIES);
             }
             publish(writer);
             long missed = publish(writer);

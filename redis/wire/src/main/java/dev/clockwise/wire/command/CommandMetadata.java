@@ -64,8 +64,8 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
     }
 
     private static void collect(@Nullable Value reply, List<CommandMetadata> result) {
-        for (Value command : list(reply)) {
-            List<Value> fields = list(command);
+        for (Value command : asList(reply)) {
+            List<Value> fields = asList(command);
             if (fields.size() >= MIN_REPLY_FIELDS) {
                 CommandMetadata parsed = tryParse(fields);
                 if (parsed != null) {
@@ -80,39 +80,39 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
         try {
             List<KeySpec> specs = new ArrayList<>();
             if (fields.size() > 8) {
-                for (Value spec : list(fields.get(8))) {
+                for (Value spec : asList(fields.get(8))) {
                     specs.add(parseKeySpec(spec));
                 }
-            } else if (number(fields.get(3)) > 0) {
-                specs.add(KeySpec.range(number(fields.get(3)), number(fields.get(4)), number(fields.get(5))));
+            } else if (asInt(fields.get(3)) > 0) {
+                specs.add(KeySpec.range(asInt(fields.get(3)), asInt(fields.get(4)), asInt(fields.get(5))));
             }
             String name = fields.get(0).toString().toLowerCase(Locale.ROOT);
-            return new CommandMetadata(name, number(fields.get(1)), identifiers(fields.get(2)), specs);
+            return new CommandMetadata(name, asInt(fields.get(1)), identifiers(fields.get(2)), specs);
         } catch (IllegalArgumentException | ArithmeticException e) {
             return null;
         }
     }
 
     private static KeySpec parseKeySpec(Value spec) {
-        Value begin = entry(spec, "begin_search");
-        Value find = entry(spec, "find_keys");
-        Value beginSpec = entry(begin, "spec");
-        Value findSpec = entry(find, "spec");
-        List<String> flags = identifiers(entry(spec, "flags"));
-        KeySpec.Find findType = KeySpec.Find.valueOf(upper(entry(find, "type")));
+        Value begin = requireEntry(spec, "begin_search");
+        Value find = requireEntry(spec, "find_keys");
+        Value beginSpec = requireEntry(begin, "spec");
+        Value findSpec = requireEntry(find, "spec");
+        List<String> flags = identifiers(requireEntry(spec, "flags"));
+        KeySpec.Find findType = KeySpec.Find.valueOf(upperCaseIdentifier(requireEntry(find, "type")));
         List<Integer> numbers = switch (findType) {
             case RANGE -> numbers(findSpec, "lastkey", "keystep", "limit");
             case KEYNUM -> numbers(findSpec, "keynumidx", "firstkey", "keystep");
             case UNKNOWN -> List.of();
         };
-        return switch (KeySpec.Begin.valueOf(upper(entry(begin, "type")))) {
+        return switch (KeySpec.Begin.valueOf(upperCaseIdentifier(requireEntry(begin, "type")))) {
             case INDEX ->
-                new KeySpec(KeySpec.Begin.INDEX, "", number(entry(beginSpec, "index")), findType, numbers, flags);
+                new KeySpec(KeySpec.Begin.INDEX, "", asInt(requireEntry(beginSpec, "index")), findType, numbers, flags);
             case KEYWORD ->
                 new KeySpec(
                         KeySpec.Begin.KEYWORD,
-                        identifier(entry(beginSpec, "keyword")),
-                        number(entry(beginSpec, "startfrom")),
+                        identifier(requireEntry(beginSpec, "keyword")),
+                        asInt(requireEntry(beginSpec, "startfrom")),
                         findType,
                         numbers,
                         flags);
@@ -123,14 +123,14 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
     private static List<Integer> numbers(Value map, String... names) {
         List<Integer> numbers = new ArrayList<>();
         for (String name : names) {
-            numbers.add(number(entry(map, name)));
+            numbers.add(asInt(requireEntry(map, name)));
         }
         return numbers;
     }
 
     /** Looks up a name in a map, which RESP2 represents as an array of alternating names and values. */
-    private static Value entry(Value map, String name) {
-        List<Value> entries = list(map);
+    private static Value requireEntry(Value map, String name) {
+        List<Value> entries = asList(map);
         for (int i = 0; i + 1 < entries.size(); i += 2) {
             if (entries.get(i).toString().equals(name)) {
                 return entries.get(i + 1);
@@ -139,13 +139,13 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
         throw new IllegalArgumentException("no " + name + " in " + map);
     }
 
-    private static List<Value> list(@Nullable Value value) {
+    private static List<Value> asList(@Nullable Value value) {
         return value instanceof Value.Values values ? values.values() : List.of();
     }
 
     private static List<String> identifiers(Value values) {
         List<String> identifiers = new ArrayList<>();
-        list(values).forEach(value -> identifiers.add(identifier(value)));
+        asList(values).forEach(value -> identifiers.add(identifier(value)));
         return identifiers;
     }
 
@@ -157,11 +157,11 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
         return identifier;
     }
 
-    private static String upper(Value value) {
+    private static String upperCaseIdentifier(Value value) {
         return identifier(value).toUpperCase(Locale.ROOT);
     }
 
-    private static int number(Value value) {
+    private static int asInt(Value value) {
         if (value instanceof Value.Number number) {
             return Math.toIntExact(number.number());
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandSpec {
 
-    /** Returned by {@link #keys} if the keys cannot be determined. */
+    /** Returned by {@link #findKeys} if the keys cannot be determined. */
     public static final int REFUSED = -1;
 
     private static final Pattern SCRIPT_COMMANDS =
@@ -26,34 +26,34 @@ public final class CommandSpec {
     private final NumKeysRule numKeysRule;
 
     /** The index of the key if every request has exactly one at a fixed position; otherwise 0. */
-    private final int onlyKey;
+    private final int singleKeyIndex;
 
-    private final int step;
-    private final int firstChannel;
+    private final int keyStep;
+    private final int firstChannelIndex;
     private final boolean singleChannel;
     private final boolean script;
-    private final boolean mayGrow;
+    private final boolean mayIncreaseMemory;
 
     CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
         this.metadata = metadata;
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
-        this.mayGrow = metadata.flags().contains("denyoom");
+        this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.keyFinder = KeyFinder.of(metadata.name());
         this.numKeysRule = NumKeysRule.of(metadata.name());
         this.keySpecs = metadata.keySpecs().stream()
                 .filter(spec -> !spec.isChannelSpec())
                 .toList();
-        this.onlyKey = keyFinder == KeyFinder.SPECS && routingMode() != RoutingMode.REFUSED
-                ? findOnlyKey(metadata.arity())
+        this.singleKeyIndex = keyFinder == KeyFinder.SPECS && routingMode() != RoutingMode.REFUSED
+                ? findSingleKeyIndex(metadata.arity())
                 : 0;
-        this.step = keySpecs.isEmpty() ? 1 : keySpecs.get(0).step();
+        this.keyStep = keySpecs.isEmpty() ? 1 : keySpecs.get(0).step();
         this.kind = policy.kind() != null ? policy.kind() : kindByFlags();
         this.singleChannel = policy.routingMode() == RoutingMode.CHANNEL;
-        this.firstChannel = singleChannel || policy.routingMode() == RoutingMode.SUBSCRIBE ? 1 : 0;
+        this.firstChannelIndex = singleChannel || policy.routingMode() == RoutingMode.SUBSCRIBE ? 1 : 0;
     }
 
-    private int findOnlyKey(int arity) {
+    private int findSingleKeyIndex(int arity) {
         boolean single = keySpecs.size() == 1 && keySpecs.get(0).isSingle();
         return single && keySpecs.get(0).from() < Math.abs(arity)
                 ? keySpecs.get(0).from()
@@ -113,8 +113,8 @@ public final class CommandSpec {
     }
 
     /** Returns whether the command may increase memory use. A server that is out of memory rejects such commands. */
-    public boolean mayGrow() {
-        return mayGrow;
+    public boolean mayIncreaseMemory() {
+        return mayIncreaseMemory;
     }
 
     /** Returns whether the command loads or runs a script or function. */
@@ -138,8 +138,8 @@ public final class CommandSpec {
     }
 
     /** Returns whether the argument count, including the command name, is valid. */
-    public boolean accepts(int arguments) {
-        return arity() < 0 ? arguments >= -arity() : arguments == arity();
+    public boolean acceptsArgumentCount(int argumentCount) {
+        return arity() < 0 ? argumentCount >= -arity() : argumentCount == arity();
     }
 
     /** Returns the error reply for an invalid argument count. */
@@ -152,26 +152,26 @@ public final class CommandSpec {
      * Returns the index of the key if every request has exactly one at a fixed position, otherwise 0. This is the fast
      * path for most commands.
      */
-    public int onlyKey() {
-        return onlyKey;
+    public int singleKeyIndex() {
+        return singleKeyIndex;
     }
 
     /** Returns the number of arguments per key, including the key itself (2 for MSET). */
-    public int step() {
-        return step;
+    public int keyStep() {
+        return keyStep;
     }
 
     /**
      * Finds the key arguments of a request, in order. O(arguments); does not allocate for a valid request.
      *
-     * @param request a request with a {@link #accepts valid} argument count
+     * @param request a request with a {@link #acceptsArgumentCount valid} argument count
      * @param positions cleared, then filled with the key indexes or an error for the client
      * @return the number of keys, or {@link #REFUSED}
      */
-    public int keys(Request request, KeyPositions positions) {
+    public int findKeys(Request request, KeyPositions positions) {
         positions.clear();
-        if (onlyKey > 0) {
-            positions.add(onlyKey);
+        if (singleKeyIndex > 0) {
+            positions.add(singleKeyIndex);
             return 1;
         }
         if (routingMode() == RoutingMode.REFUSED) {
@@ -185,14 +185,14 @@ public final class CommandSpec {
     /**
      * Finds the channel or channel pattern arguments of a request.
      *
-     * @param request a request with a {@link #accepts valid} argument count
+     * @param request a request with a {@link #acceptsArgumentCount valid} argument count
      * @return the number of channels, or 0 if the command takes none
      */
-    public int channels(Request request, KeyPositions positions) {
+    public int findChannels(Request request, KeyPositions positions) {
         positions.clear();
-        if (firstChannel > 0) {
-            int end = singleChannel ? firstChannel + 1 : request.argumentCount();
-            for (int i = firstChannel; i < end; i++) {
+        if (firstChannelIndex > 0) {
+            int end = singleChannel ? firstChannelIndex + 1 : request.argumentCount();
+            for (int i = firstChannelIndex; i < end; i++) {
                 positions.add(i);
             }
         }
@@ -231,8 +231,8 @@ public final class CommandSpec {
      * positions are the same.
      */
     CommandSpec withOptionsOf(CommandMetadata newer) {
-        boolean takesMore = arity() > 0 && newer.arity() == -arity() && !keySpecs.isEmpty();
-        return takesMore && keyLocations().equals(new CommandSpec(newer, policy).keyLocations())
+        boolean acceptsMoreArguments = arity() > 0 && newer.arity() == -arity() && !keySpecs.isEmpty();
+        return acceptsMoreArguments && keyLocations().equals(new CommandSpec(newer, policy).keyLocations())
                 ? new CommandSpec(metadata.withArity(newer.arity()), policy)
                 : this;
     }
@@ -257,7 +257,7 @@ public final class CommandSpec {
 
     /** Returns the name of the parent command, or null if this is not a subcommand. */
     @Nullable
-    String container() {
+    String parentName() {
         int separator = name().indexOf('|');
         return separator < 0 ? null : name().substring(0, separator);
     }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Look up its command with {@link #find}, or reply with {@link #unknownCommandError}.
- *   <li>Check its argument count with {@link CommandSpec#accepts}, or reply with {@link CommandSpec#arityError}.
- *   <li>Route it according to {@link CommandSpec#routingMode(Request)}, using its {@link CommandSpec#keys keys} or
- *       {@link CommandSpec#channels channels}.
+ *   <li>Check its argument count with {@link CommandSpec#acceptsArgumentCount}, or reply with {@link CommandSpec#arityError}.
+ *   <li>Route it according to {@link CommandSpec#routingMode(Request)}, using its {@link CommandSpec#findKeys keys} or
+ *       {@link CommandSpec#findChannels channels}.
  * </ol>
  */
 public final class CommandTable {
@@ -78,7 +78,7 @@ public final class CommandTable {
         this.reportingNodes = reportingNodes;
         Map<String, Map<String, CommandSpec>> subcommands = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
-            String container = spec.container();
+            String container = spec.parentName();
             if (container != null) {
                 subcommands
                         .computeIfAbsent(container, name -> new HashMap<>())
@@ -87,7 +87,7 @@ public final class CommandTable {
         }
         Map<String, Entry> entries = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
-            if (spec.container() == null) {
+            if (spec.parentName() == null) {
                 Map<String, CommandSpec> children = subcommands.get(spec.name());
                 entries.put(spec.name(), new Entry(spec, children == null ? null : new NameTable<>(children)));
             }
@@ -198,7 +198,7 @@ public final class CommandTable {
 
     /** Returns whether a command can only be used with a subcommand. */
     boolean isContainer(CommandSpec spec) {
-        return hasSubcommands(spec.name()) && !spec.accepts(1);
+        return hasSubcommands(spec.name()) && !spec.acceptsArgumentCount(1);
     }
 
     /** Returns all commands and subcommands, sorted by name. */

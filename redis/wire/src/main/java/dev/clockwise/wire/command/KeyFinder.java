@@ -49,7 +49,7 @@ enum KeyFinder {
         }
     },
 
-    /** {@code GEORADIUS key ... [STORE destination] [STOREDIST destination]}: every destination counts. */
+    /** {@code GEORADIUS key ... [STORE destination] [STOREDIST destination]}: every destination is treated as a key. */
     GEORADIUS {
         @Override
         void find(CommandSpec command, Request request, KeyPositions positions) {

@@ -12,7 +12,7 @@ public final class KeyPositions {
     private static final int INITIAL_CAPACITY = 16;
     private static final int MAX_RETAINED_CAPACITY = 1 << 14;
 
-    private int[] arguments = new int[INITIAL_CAPACITY];
+    private int[] argumentIndexes = new int[INITIAL_CAPACITY];
     private int size;
     private @Nullable String error;
 
@@ -22,8 +22,8 @@ public final class KeyPositions {
     }
 
     /** Returns the argument index of a key, given its zero-based index in this list. */
-    public int argument(int keyIndex) {
-        return arguments[keyIndex];
+    public int argumentIndex(int keyIndex) {
+        return argumentIndexes[keyIndex];
     }
 
     /** Returns the error reply if the keys could not be determined, otherwise null. */
@@ -32,18 +32,18 @@ public final class KeyPositions {
     }
 
     void clear() {
-        if (arguments.length > MAX_RETAINED_CAPACITY) {
-            arguments = new int[INITIAL_CAPACITY];
+        if (argumentIndexes.length > MAX_RETAINED_CAPACITY) {
+            argumentIndexes = new int[INITIAL_CAPACITY];
         }
         size = 0;
         error = null;
     }
 
     void add(int argument) {
-        if (size == arguments.length) {
-            arguments = Arrays.copyOf(arguments, 2 * size);
+        if (size == argumentIndexes.length) {
+            argumentIndexes = Arrays.copyOf(argumentIndexes, 2 * size);
         }
-        arguments[size++] = argument;
+        argumentIndexes[size++] = argument;
     }
 
     void reject(String message) {
@@ -53,6 +53,6 @@ public final class KeyPositions {
 
     @Override
     public String toString() {
-        return error != null ? error : Arrays.toString(Arrays.copyOf(arguments, size));
+        return error != null ? error : Arrays.toString(Arrays.copyOf(argumentIndexes, size));
     }
 }

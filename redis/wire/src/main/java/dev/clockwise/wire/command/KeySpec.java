@@ -118,11 +118,11 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> p
      * direction is not examined.
      */
     private int indexAfterKeyword(Request request) {
-        int arguments = request.argumentCount();
+        int argumentCount = request.argumentCount();
         String lowerCase = keyword.toLowerCase(Locale.ROOT);
         int direction = from > 0 ? 1 : -1;
-        int end = from > 0 ? arguments - 1 : 1;
-        for (int i = from > 0 ? from : arguments + from; i > 0 && i < arguments && i != end; i += direction) {
+        int end = from > 0 ? argumentCount - 1 : 1;
+        for (int i = from > 0 ? from : argumentCount + from; i > 0 && i < argumentCount && i != end; i += direction) {
             if (request.argumentEquals(i, lowerCase)) {
                 return i + 1;
             }
@@ -131,16 +131,16 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> p
     }
 
     private void findRange(CommandSpec command, Request request, int first, KeyPositions positions) {
-        int arguments = request.argumentCount();
+        int argumentCount = request.argumentCount();
         int last = parameters.get(0);
         int step = parameters.get(1);
         int divisor = parameters.get(2);
         if (last >= 0) {
             last += first;
         } else {
-            last += divisor == 0 ? arguments : first + (arguments - first) / divisor;
+            last += divisor == 0 ? argumentCount : first + (argumentCount - first) / divisor;
         }
-        if (last >= arguments) {
+        if (last >= argumentCount) {
             positions.reject("ERR syntax error");
         } else if (step > 1 && parameters.get(0) < 0 && divisor == 0 && (last + 1 - first) % step != 0) {
             positions.reject(command.arityError());

@@ -4,8 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a connection: {@code OWNER}, or {@code OWNER,version:N} if it carries commands on keys. Fencing depends on this
- * format, and older releases read and write it.
+ * The name of a Redis connection: {@code OWNER}, or {@code OWNER,version:N} if it carries commands on keys. Fencing
+ * (locking out routers that use an outdated topology) reads the version from this name. The format must not change,
+ * because older releases read and write it.
  *
  * @param owner the name without the version
  * @param version the topology version under which commands are sent, or {@link #NO_VERSION}
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 public record ClientName(String owner, long version) {
     public static final long NO_VERSION = -1;
 
-    /** The prefix of the names of a mover's connections. */
+    /** The name prefix for the connections of a mover, the process that copies keys during resharding. */
     public static final String MOVER_PREFIX = "clockwise:mover:";
 
     private static final String VERSION_LABEL = ",version:";

@@ -55,8 +55,8 @@ public record InfoReply(Map<String, String> fields) {
     }
 
     /**
-     * Returns the server's run id, which changes on every restart. It is truncated to 64 characters because it is
-     * stored in the fence key.
+     * Returns the server's run id, which changes on every restart. It is truncated to 64 characters because Clockwise
+     * stores it on the node, in the {@code clockwise:fence} key.
      */
     public Optional<String> runId() {
         Matcher id = RUN_ID.matcher(text("run_id"));

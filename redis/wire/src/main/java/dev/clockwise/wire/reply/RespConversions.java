@@ -66,10 +66,10 @@ public final class RespConversions {
     }
 
     /** Returns alternating names and values as a map. */
-    public static Map<String, Value> mapOf(List<Value> flat) {
+    public static Map<String, Value> mapOf(List<Value> namesAndValues) {
         Map<String, Value> fields = new HashMap<>();
-        for (int i = 0; i + 1 < flat.size(); i += 2) {
-            fields.put(flat.get(i).toString(), flat.get(i + 1));
+        for (int i = 0; i + 1 < namesAndValues.size(); i += 2) {
+            fields.put(namesAndValues.get(i).toString(), namesAndValues.get(i + 1));
         }
         return fields;
     }

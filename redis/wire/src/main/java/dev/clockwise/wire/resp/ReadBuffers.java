@@ -20,11 +20,11 @@ public final class ReadBuffers {
     private ReadBuffers() {}
 
     /**
-     * Returns the capacity to grow a buffer to, for a frame of at least {@code expected} and at most {@code limit}
+     * Returns the capacity to grow a buffer to, for a frame of at least {@code expectedBytes} and at most {@code maxBytes}
      * bytes.
      */
-    public static int targetCapacity(ByteBuf unread, long expected, int limit) {
-        int size = (int) Math.min(limit, Math.max(expected, unread.readableBytes() * 3L / 2));
+    public static int targetCapacity(ByteBuf unread, long expectedBytes, int maxBytes) {
+        int size = (int) Math.min(maxBytes, Math.max(expectedBytes, unread.readableBytes() * 3L / 2));
         // The last read of a large frame may include the start of the next frame.
         return size > MAX_READ_BYTES ? size + MAX_READ_BYTES : size;
     }
@@ -44,8 +44,8 @@ public final class ReadBuffers {
     }
 
     /**
-     * Returns the memory to charge for freshly read bytes. While the buffer is shared with the event loop, only the
-     * unread bytes count.
+     * Returns the number of bytes to count against the memory budget for a freshly read buffer. While the buffer is
+     * shared with the event loop, only its unread bytes count.
      */
     public static int exclusiveBytes(ByteBuf unread) {
         return unread.capacity() == MAX_READ_BYTES && unread.refCnt() > 1 ? unread.readableBytes() : unread.capacity();

@@ -33,7 +33,7 @@ public final class ReplyReader {
     private static final int NONE = -1;
     private static final int BULK_SKIP_THRESHOLD = 4;
     private static final int OK_CR = '+' | 'O' << 8 | 'K' << 16 | '\r' << 24;
-    /** The number of bytes of a line that {@link #skip} keeps, which is more than any length header needs. */
+    /** The number of bytes of a line that {@link #discardPartialFrame} keeps, which is more than any length header needs. */
     private static final int KEPT_LINE_BYTES = 32;
 
     private final int maxFrameBytes;
@@ -140,7 +140,7 @@ public final class ReplyReader {
      * Discards most of the received bytes of an incomplete frame. {@link #read} still finds the end of that frame, but
      * returns only its tail.
      */
-    public void skip(ByteBuf in) {
+    public void discardPartialFrame(ByteBuf in) {
         in.skipBytes(parsedBytes);
         parsedBytes = 0;
         if (bulkLength != NONE) {

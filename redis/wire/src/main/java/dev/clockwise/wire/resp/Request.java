@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class Request {
 
-    private static final int TRIM_THRESHOLD = 512;
+    private static final int MAX_RETAINED_ARGUMENTS = 512;
 
     private final ByteBuf frame;
     /** Alternating start and end offsets of the arguments. */
@@ -77,12 +77,12 @@ public final class Request {
      * Discards the argument offsets if there are many, since they can use more memory than the frame. The arguments are
      * then inaccessible.
      */
-    public void trim() {
-        bounds = argumentCount > TRIM_THRESHOLD ? new int[0] : bounds;
+    public void discardLargeOffsets() {
+        bounds = argumentCount > MAX_RETAINED_ARGUMENTS ? new int[0] : bounds;
     }
 
-    /** Undoes {@link #trim}. The frame must still be valid. */
-    public void restoreArguments() {
+    /** Undoes {@link #discardLargeOffsets}. The frame must still be valid. */
+    public void restoreOffsets() {
         if (hasArguments()) {
             return;
         }
@@ -99,7 +99,7 @@ public final class Request {
         }
     }
 
-    /** Returns whether the arguments are accessible; see {@link #trim}. */
+    /** Returns whether the arguments are accessible; see {@link #discardLargeOffsets}. */
     public boolean hasArguments() {
         return bounds.length > 0;
     }

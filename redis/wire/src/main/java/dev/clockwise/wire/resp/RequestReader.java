@@ -34,7 +34,7 @@ public final class RequestReader {
     private static final String BULK_LENGTH = "bulk length";
 
     private final Limits limits;
-    private final LineScanner lines;
+    private final LineScanner lineScanner;
 
     /** The argument count from the array header, or {@link #NONE} before the header is read. */
     private int declaredCount = NONE;
@@ -56,7 +56,7 @@ public final class RequestReader {
     /** Creates a reader that enforces the given limits. */
     public RequestReader(Limits limits) {
         this.limits = limits;
-        this.lines = new LineScanner(limits);
+        this.lineScanner = new LineScanner(limits);
     }
 
     /**
@@ -88,7 +88,7 @@ public final class RequestReader {
     }
 
     /** Returns the memory used for the argument offsets of the current request. */
-    public long heldBytes() {
+    public long offsetArrayBytes() {
         return parsedCount == 0 ? 0 : (long) Integer.BYTES * bounds.length;
     }
 
@@ -97,7 +97,7 @@ public final class RequestReader {
         int start = in.readerIndex();
         int available = Math.min(in.writerIndex() - start, limits.frameBytes());
 
-        int header = available < Long.BYTES || !lines.isAtLineStart() || limits.lineBytes() < Long.BYTES
+        int header = available < Long.BYTES || !lineScanner.isAtLineStart() || limits.lineBytes() < Long.BYTES
                 ? -1
                 : Frames.parseShortHeader(in.getLongLE(start), '*');
         int count = header >> 3;
@@ -138,7 +138,7 @@ public final class RequestReader {
     /** Parses the array header, or returns false if it is incomplete. */
     private boolean readCount(ByteBuf in) {
         int start = in.readerIndex();
-        int end = lines.findCrLf(in, start, 0, "too big mbulk count string", "invalid " + MULTIBULK_LENGTH);
+        int end = lineScanner.findCrLf(in, start, 0, "too big mbulk count string", "invalid " + MULTIBULK_LENGTH);
         if (end < 0) {
             return false;
         }
@@ -187,7 +187,7 @@ public final class RequestReader {
         if (first != '$') {
             throw new ProtocolException("expected '$', got " + LineScanner.describeByte(first));
         }
-        int end = lines.findCrLf(in, from, parsedBytes, "too big bulk count string", "invalid " + BULK_LENGTH);
+        int end = lineScanner.findCrLf(in, from, parsedBytes, "too big bulk count string", "invalid " + BULK_LENGTH);
         if (end < 0) {
             return false;
         }
@@ -228,7 +228,7 @@ public final class RequestReader {
     /** Parses an inline command. Returns null if the line is incomplete, or was empty and has been skipped. */
     private @Nullable Request readInline(ByteBuf in) {
         int start = in.readerIndex();
-        int end = lines.findLineFeed(in, start, "too big inline request");
+        int end = lineScanner.findLineFeed(in, start, "too big inline request");
         if (end < 0) {
             return null;
         }
@@ -241,11 +241,11 @@ public final class RequestReader {
                     "a request must have at most " + limits.arguments() + " arguments (was " + arguments.length + ")");
         }
         in.readerIndex(end + 1);
-        return arguments.length == 0 ? null : request(in.alloc(), arguments);
+        return arguments.length == 0 ? null : encodeRequest(in.alloc(), arguments);
     }
 
     /** Encodes a request from its arguments, starting with the command name. */
-    public static Request request(ByteBufAllocator allocator, byte[]... arguments) {
+    public static Request encodeRequest(ByteBufAllocator allocator, byte[]... arguments) {
         int size = 16;
         for (byte[] argument : arguments) {
             size += argument.length + 16;

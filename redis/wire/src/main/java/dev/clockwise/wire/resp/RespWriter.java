@@ -40,16 +40,16 @@ public final class RespWriter {
     }
 
     /** Writes a simple string such as {@code OK}, replacing line breaks with spaces. */
-    public RespWriter simple(String text) {
-        return line('+', text);
+    public RespWriter simpleString(String text) {
+        return writeLine('+', text);
     }
 
     /** Writes an error, which should start with an uppercase code. Line breaks are replaced with spaces. */
     public RespWriter error(String text) {
-        return line('-', text);
+        return writeLine('-', text);
     }
 
-    private RespWriter line(char type, String text) {
+    private RespWriter writeLine(char type, String text) {
         out.writeByte(type);
         ByteBufUtil.writeUtf8(out, text.replace('\r', ' ').replace('\n', ' '));
         return endLine();
@@ -57,35 +57,35 @@ public final class RespWriter {
 
     /** Writes an integer. */
     public RespWriter integer(long number) {
-        return number(':', number);
+        return writeNumberLine(':', number);
     }
 
     /** Writes a bulk string. */
-    public RespWriter blob(byte[] bytes) {
-        number('$', bytes.length);
+    public RespWriter bulkString(byte[] bytes) {
+        writeNumberLine('$', bytes.length);
         out.writeBytes(bytes);
         return endLine();
     }
 
     /** Writes a buffer's readable bytes as a bulk string, without changing its indexes. */
-    public RespWriter blob(ByteBuf bytes) {
-        number('$', bytes.readableBytes());
+    public RespWriter bulkString(ByteBuf bytes) {
+        writeNumberLine('$', bytes.readableBytes());
         out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
         return endLine();
     }
 
     /** Writes a bulk string in UTF-8. */
-    public RespWriter blob(String text) {
-        return blob(text.getBytes(StandardCharsets.UTF_8));
+    public RespWriter bulkString(String text) {
+        return bulkString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes human-readable text: a verbatim string in RESP3, or a bulk string in RESP2. */
     public RespWriter verbatim(String text) {
         if (!resp3) {
-            return blob(text);
+            return bulkString(text);
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        number('=', bytes.length + 4L);
+        writeNumberLine('=', bytes.length + 4L);
         out.writeCharSequence("txt:", StandardCharsets.US_ASCII);
         out.writeBytes(bytes);
         return endLine();
@@ -93,27 +93,27 @@ public final class RespWriter {
 
     /** Writes a null, which is a null bulk string in RESP2. */
     public RespWriter nullValue() {
-        return resp3 ? line('_', "") : number('$', -1);
+        return resp3 ? writeLine('_', "") : writeNumberLine('$', -1);
     }
 
     /** Writes a null, which is a null array in RESP2. */
     public RespWriter nullArray() {
-        return resp3 ? line('_', "") : number('*', -1);
+        return resp3 ? writeLine('_', "") : writeNumberLine('*', -1);
     }
 
     /** Writes an array header. The caller writes the elements next. */
     public RespWriter array(int size) {
-        return number('*', size);
+        return writeNumberLine('*', size);
     }
 
     /** Writes a map header. The caller writes alternating keys and values next. */
     public RespWriter map(int entries) {
-        return resp3 ? number('%', entries) : number('*', 2L * entries);
+        return resp3 ? writeNumberLine('%', entries) : writeNumberLine('*', 2L * entries);
     }
 
     /** Writes a push message header. The caller writes the elements next. */
     public RespWriter push(int size) {
-        return number(resp3 ? '>' : '*', size);
+        return writeNumberLine(resp3 ? '>' : '*', size);
     }
 
     /** Copies already encoded values from a buffer, without changing its indexes. */
@@ -122,7 +122,7 @@ public final class RespWriter {
         return this;
     }
 
-    private RespWriter number(char type, long number) {
+    private RespWriter writeNumberLine(char type, long number) {
         out.ensureWritable(MAX_LONG_CHARS + 3);
         out.writeByte(type);
         if (number >= 0 && number < 10) {

@@ -41,7 +41,7 @@ public final class ScriptReplyGuard {
     /** Returns the marker command to send after the request with the given sequence number. */
     public ByteBuf createMarker(long requestNumber) {
         markedRequests.add(requestNumber);
-        return RequestReader.request(ByteBufAllocator.DEFAULT, markerName(requestNumber))
+        return RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, markerName(requestNumber))
                 .frame();
     }
 
@@ -50,7 +50,7 @@ public final class ScriptReplyGuard {
     }
 
     /** Returns the next reply, skipping marker replies, or null if it has not fully arrived. */
-    public @Nullable ByteBuf next(ByteBuf bytes) {
+    public @Nullable ByteBuf readReply(ByteBuf bytes) {
         if (markerIsNext && !(afterError ? discardThroughMarker(bytes) : discardReply(bytes))) {
             return null;
         }

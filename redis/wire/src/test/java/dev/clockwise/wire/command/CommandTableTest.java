@@ -75,7 +75,7 @@ class CommandTableTest {
                 for (int j = 0; j < requests.size(); j++) {
                     Request request = requests.get(j);
                     CommandSpec spec = TABLE.find(request);
-                    keys += spec == null ? 0 : spec.keys(request, positions);
+                    keys += spec == null ? 0 : spec.findKeys(request, positions);
                 }
             }
         }
@@ -111,7 +111,8 @@ class CommandTableTest {
             for (String[] words : requests) {
                 Request request = request(words);
                 CommandSpec spec = TABLE.find(request);
-                assertThat(spec != null && spec.accepts(words.length)).isFalse();
+                assertThat(spec != null && spec.acceptsArgumentCount(words.length))
+                        .isFalse();
                 String error = spec == null ? TABLE.unknownCommandError(request) : spec.arityError();
                 assertThat(client.ask(words)).as(words[0]).isEqualTo(new Value.Error(error));
                 request.release();
@@ -174,7 +175,7 @@ class CommandTableTest {
                     .as(spec.name())
                     .isEqualTo(several);
             if (spec.routingMode() == RoutingMode.SPLIT) {
-                assertThat(spec.step()).as(spec.name()).isEqualTo(spec.name().equals("mset") ? 2 : 1);
+                assertThat(spec.keyStep()).as(spec.name()).isEqualTo(spec.name().equals("mset") ? 2 : 1);
             }
         }
     }

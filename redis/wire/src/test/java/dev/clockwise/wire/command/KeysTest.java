@@ -33,13 +33,13 @@ class KeysTest {
         try {
             CommandSpec spec = CommandTable.redis7().find(request);
             assertThat(spec).as(words[0]).isNotNull();
-            int count = spec.keys(request, positions);
+            int count = spec.findKeys(request, positions);
             if (count == CommandSpec.REFUSED) {
                 return List.of(String.valueOf(positions.error()));
             }
             List<String> keys = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                keys.add(request.argument(positions.argument(i)).toString(StandardCharsets.UTF_8));
+                keys.add(request.argument(positions.argumentIndex(i)).toString(StandardCharsets.UTF_8));
             }
             return keys;
         } finally {
@@ -195,7 +195,7 @@ class KeysTest {
         Request request = request(words);
         CommandSpec spec = CommandTable.redis7().find(request);
         assertThat(spec).isNotNull();
-        int count = spec.channels(request, positions);
+        int count = spec.findChannels(request, positions);
         request.release();
         return count;
     }

@@ -28,7 +28,7 @@ final class RedisClient implements AutoCloseable {
         for (int i = 0; i < words.length; i++) {
             bytes[i] = words[i].getBytes(StandardCharsets.UTF_8);
         }
-        return RequestReader.request(UnpooledByteBufAllocator.DEFAULT, bytes);
+        return RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, bytes);
     }
 
     Value ask(String... words) {

@@ -55,7 +55,7 @@ record Outcome(List<String> frames, String end) {
         ByteBuf rewritten = request.frame().alloc().buffer();
         RespWriter writer = new RespWriter(rewritten, RespWriter.RESP2).array(request.argumentCount());
         for (int i = 0; i < request.argumentCount(); i++) {
-            writer.blob(request.argument(i));
+            writer.bulkString(request.argument(i));
         }
         assertThat(rewritten).as("the arguments lie where the request says").isEqualTo(request.frame());
         rewritten.release();

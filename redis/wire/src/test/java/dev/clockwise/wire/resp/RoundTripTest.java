@@ -24,7 +24,7 @@ class RoundTripTest {
         return switch (kind) {
             case 0 -> {
                 String text = word(random);
-                out.simple(text);
+                out.simpleString(text);
                 yield text(text);
             }
             case 1 -> {
@@ -40,9 +40,9 @@ class RoundTripTest {
                 byte[] bytes = new byte[random.nextInt(20)];
                 random.nextBytes(bytes);
                 if (random.nextBoolean()) {
-                    out.blob(bytes);
+                    out.bulkString(bytes);
                 } else {
-                    out.blob(Unpooled.wrappedBuffer(bytes));
+                    out.bulkString(Unpooled.wrappedBuffer(bytes));
                 }
                 yield new Value.Text(bytes);
             }
@@ -174,7 +174,7 @@ class RoundTripTest {
                 arguments[i] = new byte[random.nextInt(12)];
                 random.nextBytes(arguments[i]);
             }
-            Request written = RequestReader.request(UnpooledByteBufAllocator.DEFAULT, arguments);
+            Request written = RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, arguments);
             RequestReader reader = new RequestReader(Limits.DEFAULT);
             Request read = reader.read(written.frame());
             assertThat(read).isNotNull();
@@ -193,7 +193,7 @@ class RoundTripTest {
     @Test
     void aNameIsRecognizedInAnyCase() {
         Request request =
-                RequestReader.request(UnpooledByteBufAllocator.DEFAULT, Escaped.latin("gEt"), Escaped.latin("@"));
+                RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, Escaped.latin("gEt"), Escaped.latin("@"));
         assertThat(request.argumentEquals(0, "get")).isTrue();
         assertThat(request.argumentEquals(0, "set")).isFalse();
         assertThat(request.argumentEquals(0, "getx")).isFalse();
@@ -204,7 +204,7 @@ class RoundTripTest {
     @Test
     void writerReplacesLineBreaksInSimpleStringsAndErrors() {
         ByteBuf out = Unpooled.buffer();
-        new RespWriter(out, RespWriter.RESP3).simple("a\r\nb").error("ERR\n\r");
+        new RespWriter(out, RespWriter.RESP3).simpleString("a\r\nb").error("ERR\n\r");
         assertThat(out.toString(StandardCharsets.US_ASCII)).isEqualTo("+a  b\r\n-ERR  \r\n");
     }
 

@@ -18,7 +18,7 @@ class SkippedRepliesTest {
             ReplyReader reader = new ReplyReader(Limits.DEFAULT);
             ByteBuf in = Unpooled.copiedBuffer(bytes).writerIndex(0);
             while (reader.read(in) == null) {
-                reader.skip(in);
+                reader.discardPartialFrame(in);
                 assertThat(in.readableBytes()).isLessThanOrEqualTo(32);
                 in.writerIndex(Math.min(bytes.length, in.writerIndex() + piece));
             }

@@ -26,7 +26,10 @@ import java.util.function.Function;
 /** The backend for Redis Cluster. Clients see neither redirects nor cluster mode. Not thread-safe. */
 public final class ClusterBackend extends AbstractBackend {
 
-    /** A promoted replica has its primary's functions, and a copy would race with FUNCTION LOAD. */
+    /**
+     * Skips copying functions to a promoted replica. It already has its primary's functions, and a copy would race with
+     * FUNCTION LOAD.
+     */
     public static final ScriptPolicy SCRIPT_POLICY = new ScriptPolicy() {
         @Override
         public boolean inheritsFunctions(RoutingTable previous, RoutingTable current, Node node) {
@@ -48,10 +51,13 @@ public final class ClusterBackend extends AbstractBackend {
         return redirects;
     }
 
-    /** Commands that address whole shards, such as SCAN, could otherwise overtake a redirected command. */
+    /**
+     * Returns true for commands that address whole shards, such as SCAN, because they could otherwise overtake a
+     * redirected command.
+     */
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode treatment) {
-        return ClusterCallTracker.isForShard(treatment);
+    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
+        return ClusterCallTracker.addressesWholeShard(routingMode);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
     private long parkedBytes;
     private long lastSequence;
     private int inFlight;
-    private boolean scheduled;
+    private boolean resendScheduled;
 
     ClusterCallTracker(ClientContext client, ClusterRedirects redirects, ScriptRegistry scripts) {
         this.client = client;
@@ -60,22 +60,23 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         this.redirects = redirects;
     }
 
-    /** Sends a call whose keys are in one slot, or one node's part of a command for all nodes. */
+    /** Sends a call whose keys are in one slot, or one node's part of a broadcast command. */
     void send(RoutePlanner planner, Command command, Node node, Call call) {
-        if (isForShard(command.treatment()) && !redirects.failoverWait().isZero()) {
-            client.session().awaitReplies(); // any later command could overtake its retry
+        if (addressesWholeShard(command.routingMode())
+                && !redirects.failoverWait().isZero()) {
+            client.session().pauseUntilReplied(); // a later command could otherwise overtake a retry of this one
         }
         send(new SlotCall(planner, command, call, ++lastSequence, node, null, false));
     }
 
-    static boolean isForShard(RoutingMode treatment) {
-        return treatment == RoutingMode.EVERY || treatment == RoutingMode.SCAN;
+    static boolean addressesWholeShard(RoutingMode routingMode) {
+        return routingMode == RoutingMode.EVERY || routingMode == RoutingMode.SCAN;
     }
 
     private void send(SlotCall attempt) {
         NodeConnection connection = client.session().connection(attempt.node);
         inFlight++;
-        scripts.preload(connection, attempt.command.spec(), attempt.bytes());
+        scripts.preload(connection, attempt.command.spec(), attempt.requestFrame());
         if (attempt.asking) {
             ClusterRedirects.sendAndForget(connection, "ASKING");
         }
@@ -84,7 +85,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                         connection,
                         attempt.countedAs(attempt.command.spec().kind())
                                 .withEndMarkerIf(attempt.command.spec().isScript()));
-        if (attempt.asking && attempt.hasEnded()) {
+        if (attempt.asking && attempt.isCompleted()) {
             ClusterRedirects.sendAndForget(
                     connection,
                     "PING"); // consumes the ASKING flag, which would otherwise apply to another client's command
@@ -109,7 +110,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
         boolean overtaken;
 
-        /** Set by {@link #readKeys}. */
+        /** The keys of the call; empty until {@link #readKeys} has run. */
         Set<ByteBuffer> keys = Set.of();
 
         int slot = NO_SLOT;
@@ -138,7 +139,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             if (redirect == null && parkBehindWrite()) {
                 reply.release();
             } else if (redirect == null
-                    || (redirect.isWriteRefusal() && scripts.mayHavePublished(command.spec(), bytes()))) {
+                    || (redirect.isWriteRejection() && scripts.mayHavePublished(command.spec(), requestFrame()))) {
                 markEarlierCallsOvertaken();
                 finish(reply);
             } else {
@@ -197,8 +198,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             }
             readKeys();
             parked.add(this);
-            parkedBytes += ReadBuffers.retainedBytes(bytes());
-            client.session().awaitReplies();
+            parkedBytes += ReadBuffers.retainedBytes(requestFrame());
+            client.session().pauseUntilReplied();
             return true;
         }
 
@@ -221,7 +222,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         private void readKeys() {
-            Request request = Objects.requireNonNull(new RequestReader(Limits.DEFAULT).read(bytes().duplicate()));
+            Request request = Objects.requireNonNull(
+                    new RequestReader(Limits.DEFAULT).read(requestFrame().duplicate()));
             keys = new HashSet<>();
             for (byte[] key : planner.knownKeysOf(command.spec(), request)) {
                 keys.add(ByteBuffer.wrap(key));
@@ -234,9 +236,11 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             return Objects.requireNonNull(state);
         }
 
-        /** Returns {@link Node#NONE} if its shard has left the cluster. */
+        /**
+         * Returns the node that now serves this call, or {@link Node#NONE} if the call's shard has left the cluster.
+         */
         Node owner(RoutingTable table) {
-            if (isForShard(command.treatment())) {
+            if (addressesWholeShard(command.routingMode())) {
                 return table.active().stream()
                         .filter(primary -> primary.points().equals(node.points()))
                         .findFirst()
@@ -248,13 +252,13 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         void giveUp(Redirect redirect) {
-            finish(client.session().error(redirect.clientError()));
+            finish(client.session().encodeError(redirect.clientError()));
         }
     }
 
     private void resendWhenDue() {
-        if (inFlight == 0 && !parked.isEmpty() && !scheduled) {
-            scheduled = true;
+        if (inFlight == 0 && !parked.isEmpty() && !resendScheduled) {
+            resendScheduled = true;
             long delayNanos = parked.stream()
                     .mapToLong(parkedCall -> parkedCall.state().delayNanos())
                     .max()
@@ -264,7 +268,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
     }
 
     private void resend() {
-        scheduled = false;
+        resendScheduled = false;
         if (inFlight > 0) {
             return;
         }
@@ -306,8 +310,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         /**
-         * Prefers the later redirect. An ASK applies only if every call received it, because other keys may still be on
-         * the source.
+         * Merges two destinations, preferring the later one. An ASK applies only if every call received it, because
+         * other keys may still be on the source node.
          */
         RedirectTarget merge(RedirectTarget later) {
             return later.asking && !equals(later) ? new RedirectTarget(null, false) : later;

@@ -32,13 +32,13 @@ public final class ClusterPlanner extends RoutePlanner {
     }
 
     private int slot(Request request, int key) {
-        int argument = keys().argument(key);
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key(request, argument), 0, request.length(argument));
+        int argument = keys().argumentIndex(key);
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(readKey(request, argument), 0, request.length(argument));
     }
 
     @Override
-    protected Object group(Request request, int key, Node node) {
-        return slot(request, key);
+    protected Object group(Request request, int keyIndex, Node node) {
+        return slot(request, keyIndex);
     }
 
     @Override
@@ -69,31 +69,40 @@ public final class ClusterPlanner extends RoutePlanner {
     public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {
         findKeys(spec, request);
         if (keys().size() > 0 && slot(request, 0) != slot(firstKey)) {
-            throw new RefusedException("CROSSSLOT a transaction has one slot, " + slot(firstKey) + ", and a key of '"
-                    + spec.name() + "' is in " + slot(request, 0) + ": give them the same {tag}");
+            throw new RefusedException("CROSSSLOT this transaction uses slot " + slot(firstKey) + ", but a key of '"
+                    + spec.name() + "' is in slot " + slot(request, 0) + ": give them the same {tag}");
         }
     }
 
-    /** A transaction is bound to its slot, so its node may change. */
+    /**
+     * Returns the node for a command in a transaction. The node may differ from {@code pinned}, because a transaction
+     * is bound to a slot, which can move.
+     */
     @Override
     public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
         Node node = super.transactionNode(spec, request, null);
         return node == null ? pinned : node;
     }
 
-    /** Not supported: each slot would need its own transaction, and each could be redirected separately. */
+    /**
+     * Returns false, because each slot would need its own transaction, and each transaction could be redirected
+     * separately.
+     */
     @Override
     public boolean maySplitTransactions() {
         return false;
     }
 
-    /** The nodes redirect blocked commands themselves. */
+    /** Returns true, because cluster nodes redirect blocked commands themselves. */
     @Override
     public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
         return true;
     }
 
-    /** Always true: cluster nodes have no stray keys, and the keys of an importing slot must be listed. */
+    /**
+     * Returns true, because cluster nodes keep no keys of slots that have moved away, and the keys of an importing slot
+     * must be listed.
+     */
     @Override
     public boolean isListed(Node node, byte[] key) {
         return true;

@@ -16,27 +16,29 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether, when and where a command that Redis Cluster has not executed is sent again. Used in one event loop. */
+/**
+ * Decides whether, when and where to retry a command that Redis Cluster did not execute. Confined to one event loop.
+ */
 final class ClusterRedirects implements RedirectPolicy {
 
-    /** A command that has blocked for longer starts a new series of redirects. */
-    private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Blocking time after which a command's redirect count and timeout are reset. */
+    private static final long RESET_AFTER_BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The time that the router needs to detect that a node has left the cluster. */
     private static final long TOPOLOGY_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Watched transactions that are further apart do not count as retries of each other. */
+    /** Maximum gap between two redirected WATCH transactions for the second to count as a retry of the first. */
     private static final long MAX_RETRY_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The redirects on a client's dedicated connection, which carries one command at a time. */
     private static final class History implements ClientContext.Attachment {
-        private long commandNumber;
+        private long commandSequence;
         private @Nullable RedirectState commandState;
 
         /** The redirects of watched transactions since the last EXEC that ran. */
         private @Nullable RedirectState watchState;
 
-        private long watchRedirectedAt;
+        private long watchRedirectedAtNanos;
     }
 
     private final FleetLoop loop;
@@ -51,15 +53,15 @@ final class ClusterRedirects implements RedirectPolicy {
     @Nullable
     RedirectState nextState(@Nullable RedirectState previous, Redirect redirect, Node from) {
         Node target = refreshAndResolveTarget(redirect, from);
-        long now = loop.nanoTime();
-        long since = previous == null ? now : previous.sinceNanos();
-        long failover = cluster.failoverWait().toNanos();
-        long timeout = redirect.kind() == Redirect.Kind.DOWN
-                ? Math.max(failover, redirect.isSlotUnserved() ? TOPOLOGY_REFRESH_NANOS : 0)
-                : failover + loop.options().nodes().replyTimeout().toNanos();
-        return now - since >= timeout || loop.isClosed()
+        long nowNanos = loop.nanoTime();
+        long sinceNanos = previous == null ? nowNanos : previous.sinceNanos();
+        long failoverNanos = cluster.failoverWait().toNanos();
+        long timeoutNanos = redirect.kind() == Redirect.Kind.DOWN
+                ? Math.max(failoverNanos, redirect.isSlotUnserved() ? TOPOLOGY_REFRESH_NANOS : 0)
+                : failoverNanos + loop.options().nodes().replyTimeout().toNanos();
+        return nowNanos - sinceNanos >= timeoutNanos || loop.isClosed()
                 ? null
-                : new RedirectState(since, previous == null ? 1 : previous.count() + 1, redirect, target);
+                : new RedirectState(sinceNanos, previous == null ? 1 : previous.count() + 1, redirect, target);
     }
 
     /** Triggers a topology refresh, and returns the redirect's target node if it is known. */
@@ -100,8 +102,9 @@ final class ClusterRedirects implements RedirectPolicy {
     @Override
     public boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
         History history = historyOf(command.client());
-        history.commandState = nextState(blockedNanos > BLOCKED_NANOS ? null : stateOf(command), redirect, from);
-        history.commandNumber = command.sequence();
+        history.commandState =
+                nextState(blockedNanos > RESET_AFTER_BLOCKED_NANOS ? null : stateOf(command), redirect, from);
+        history.commandSequence = command.sequence();
         return schedule(history.commandState, retry);
     }
 
@@ -109,8 +112,8 @@ final class ClusterRedirects implements RedirectPolicy {
     public boolean scheduleClientRetry(ClientContext client, Redirect redirect, Node from, Runnable reply) {
         History history = historyOf(client);
         boolean consecutive = redirect.kind() == Redirect.Kind.DOWN
-                && loop.nanoTime() - history.watchRedirectedAt < MAX_RETRY_GAP_NANOS;
-        history.watchRedirectedAt = loop.nanoTime();
+                && loop.nanoTime() - history.watchRedirectedAtNanos < MAX_RETRY_GAP_NANOS;
+        history.watchRedirectedAtNanos = loop.nanoTime();
         history.watchState = nextState(consecutive ? history.watchState : null, redirect, from);
         return schedule(history.watchState, reply);
     }
@@ -148,7 +151,7 @@ final class ClusterRedirects implements RedirectPolicy {
 
     private static @Nullable RedirectState stateOf(Command command) {
         History history = historyOf(command.client());
-        return history.commandNumber == command.sequence() ? history.commandState : null;
+        return history.commandSequence == command.sequence() ? history.commandState : null;
     }
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record RedirectState(
         long sinceNanos, int count, Redirect last, @Nullable Node namedNode) {
 
-    /** Further redirects are followed with a delay, because a migrating slot can cause a redirect loop. */
+    /** Number of redirects that are followed without backoff. A migrating slot can cause a redirect loop. */
     private static final int MAX_IMMEDIATE_REDIRECTS = 5;
 
     private static final Backoff BACKOFF = Backoff.ofMillis(1, 50);

@@ -32,7 +32,7 @@ final class Broadcast {
                         .orElseGet(() -> merge.apply(replies)),
                 nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
-            backend.sendRead(command, nodes.get(i), joined.call(i, frame.get(), true));
+            backend.sendRead(command, nodes.get(i), joined.newPartCall(i, frame.get(), true));
         }
     }
 }

@@ -74,7 +74,7 @@ public final class ConfigCommands {
         }
         if (!differences.isEmpty()) {
             return client.session()
-                    .error("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED)
+                    .encodeError("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED)
                             + ": set the same value on all nodes, or query each node directly");
         }
         return reply(nodes.get(0), client);
@@ -83,7 +83,7 @@ public final class ConfigCommands {
     private static ByteBuf reply(Map<String, String> settings, ClientContext client) {
         return client.encode(out -> {
             out.map(settings.size());
-            settings.forEach((name, value) -> out.blob(name).blob(value));
+            settings.forEach((name, value) -> out.bulkString(name).bulkString(value));
         });
     }
 
@@ -105,7 +105,7 @@ public final class ConfigCommands {
         }
         String[] configGet = Stream.concat(Stream.of("CONFIG", "GET"), requested.keySet().stream())
                 .toArray(String[]::new);
-        List<Node> nodes = backend.planner().everyNode();
+        List<Node> nodes = backend.planner().allNodes();
         Broadcast.read(
                 command,
                 backend,
@@ -123,13 +123,14 @@ public final class ConfigCommands {
                 String value = current.get(name);
                 if (value == null || !normalize(name, value).equals(normalize(name, setting.getValue()))) {
                     return client.session()
-                            .error("ERR CONFIG SET cannot change settings through the router (" + Failure.sanitize(name)
+                            .encodeError("ERR CONFIG SET cannot change settings through the router ("
+                                    + Failure.sanitize(name)
                                     + " is " + (value == null ? "unknown" : "'" + Failure.sanitize(value) + "'")
                                     + " at node " + nodes.get(i).quotedId() + "): set it on each node");
                 }
             }
         }
-        return client.encode(out -> out.simple("OK"));
+        return client.encode(out -> out.simpleString("OK"));
     }
 
     /** Sorts keyspace notification flags, because Redis reorders them. */

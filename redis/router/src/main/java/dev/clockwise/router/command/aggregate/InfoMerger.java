@@ -28,15 +28,15 @@ final class InfoMerger {
     /** The sections whose numbers describe one server, even if all nodes happen to agree. */
     private static final Set<String> PER_SERVER_SECTIONS = Set.of("# Clients", "# Memory", "# Stats", "# CPU");
 
-    private static final Pattern SUMMED = Pattern.compile(
+    private static final Pattern SUM_FIELDS = Pattern.compile(
             "(connected|blocked|tracking|pubsub|watching)_clients|maxclients|used_memory(_[a-z_]+)?(?<!_perc|_human|_time)|used_cpu_.*"
                     + "|total_(?!system|.*_time).*|instantaneous_(ops_per_sec|.*_kbps)|rejected_connections|(expired|evicted)_(keys|subkeys|clients)"
                     + "|keyspace_(hits|misses)|lazyfree.*_objects|rdb_changes_since_last_save|aof_(current|base)_size|connected_slaves");
 
     /** Flags that are set in the result if any node is loading or saving. */
-    private static final Pattern LARGEST = Pattern.compile("(async_)?loading|.*_in_progress");
+    private static final Pattern MAX_FIELDS = Pattern.compile("(async_)?loading|.*_in_progress");
 
-    private static final Pattern SMALLEST = Pattern.compile("uptime_in_.*|rdb_last_save_time");
+    private static final Pattern MIN_FIELDS = Pattern.compile("uptime_in_.*|rdb_last_save_time");
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,20}(\\.[0-9]{1,20})?");
     private static final Pattern COUNTERS = Pattern.compile("db[0-9]+|(cmd|error)stat_.*");
 
@@ -97,11 +97,11 @@ final class InfoMerger {
             List<BigDecimal> numbers = values.stream().map(BigDecimal::new).toList();
             if (name.equals("maxmemory") && values.contains("0")) {
                 return "0"; // one node has no limit
-            } else if (name.equals("maxmemory") || SUMMED.matcher(name).matches()) {
+            } else if (name.equals("maxmemory") || SUM_FIELDS.matcher(name).matches()) {
                 return numbers.stream().reduce(BigDecimal.ZERO, BigDecimal::add).toPlainString();
-            } else if (LARGEST.matcher(name).matches()) {
+            } else if (MAX_FIELDS.matcher(name).matches()) {
                 return Collections.max(numbers).toPlainString();
-            } else if (SMALLEST.matcher(name).matches()) {
+            } else if (MIN_FIELDS.matcher(name).matches()) {
                 return Collections.min(numbers).toPlainString();
             }
         }

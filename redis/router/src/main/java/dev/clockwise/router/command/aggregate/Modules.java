@@ -19,7 +19,7 @@ public final class Modules {
 
     /** Queries the nodes with HELLO, which lists the same modules but needs no admin permission. */
     public static void list(Command command, Backend backend) {
-        List<Node> nodes = backend.planner().everyNode();
+        List<Node> nodes = backend.planner().allNodes();
         Broadcast.read(command, backend, nodes, () -> InternalCall.encode("HELLO"), replies -> {
             Map<String, Long> common = versions(replies[0]);
             for (ByteBuf reply : replies) {
@@ -30,8 +30,12 @@ public final class Modules {
             return command.client().encode(out -> {
                 out.array(common.size());
                 common.forEach((name, version) -> {
-                    out.map(4).blob("name").blob(name).blob("ver").integer(version);
-                    out.blob("path").blob("").blob("args").array(0); // arguments may contain secrets
+                    out.map(4)
+                            .bulkString("name")
+                            .bulkString(name)
+                            .bulkString("ver")
+                            .integer(version);
+                    out.bulkString("path").bulkString("").bulkString("args").array(0); // arguments may contain secrets
                 });
             });
         });

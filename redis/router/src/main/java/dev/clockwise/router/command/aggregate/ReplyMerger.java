@@ -55,12 +55,12 @@ public final class ReplyMerger {
     }
 
     /**
-     * Returns the first error reply if {@code error} is true, or else the first successful reply; null if there is
+     * Returns the first error reply if {@code matchErrors} is true, or else the first successful reply; null if there is
      * none.
      */
-    private static @Nullable ByteBuf first(ByteBuf[] replies, boolean error) {
+    private static @Nullable ByteBuf first(ByteBuf[] replies, boolean matchErrors) {
         for (ByteBuf reply : replies) {
-            if (isError(reply) == error) {
+            if (isError(reply) == matchErrors) {
                 return reply;
             }
         }
@@ -194,7 +194,7 @@ public final class ReplyMerger {
             bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? expected[part] : 1);
         }
         if (bytes > client.session().loop().memory().maxReplyBytes()) {
-            return client.session().error(client.session().loop().memory().replyTooLargeError());
+            return client.session().encodeError(client.session().loop().memory().replyTooLargeError());
         }
         int[] next = new int[replies.length];
         ByteBuf joined = ByteBufAllocator.DEFAULT.ioBuffer((int) bytes);

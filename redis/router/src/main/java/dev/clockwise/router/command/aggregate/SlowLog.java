@@ -23,7 +23,7 @@ public final class SlowLog {
     private SlowLog() {}
 
     public static void get(Command command, Backend backend) {
-        List<Node> nodes = backend.planner().everyNode();
+        List<Node> nodes = backend.planner().allNodes();
         Request request = command.request();
         String count =
                 request.argumentCount() > 2 ? request.argument(2).toString(StandardCharsets.UTF_8) : DEFAULT_COUNT;
@@ -50,14 +50,17 @@ public final class SlowLog {
         return entries.subList(0, Math.min(limit, entries.size()));
     }
 
-    /** Appends the node's id to the client name, because client libraries expect a fixed list of fields. */
+    /**
+     * Writes the entries. The node id is appended to the client name rather than added as a field, because client
+     * libraries expect a fixed list of fields.
+     */
     private static void write(List<Entry> entries, RespWriter out) {
         out.array(entries.size());
         for (Entry entry : entries) {
             out.array(entry.fields.size());
             for (int i = 0; i < entry.fields.size(); i++) {
                 if (i == CLIENT_NAME_FIELD) {
-                    out.blob(ValueParser.parse(entry.fields.get(i)) + "@" + entry.node.id());
+                    out.bulkString(ValueParser.parse(entry.fields.get(i)) + "@" + entry.node.id());
                 } else {
                     out.raw(entry.fields.get(i));
                 }

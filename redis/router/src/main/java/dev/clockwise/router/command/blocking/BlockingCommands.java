@@ -54,7 +54,7 @@ public final class BlockingCommands {
         ClientSession session = command.session();
         byte[][] arguments = new byte[command.request().argumentCount()][];
         Arrays.setAll(arguments, i -> ByteBufUtil.getBytes(command.request().argument(i)));
-        session.awaitReplies();
+        session.pauseUntilReplied();
         long now = loop.nanoTime();
         if (command.blockedAtNanos().isEmpty()) {
             command.blockedAtNanos(now);
@@ -73,7 +73,7 @@ public final class BlockingCommands {
                 : BlockTimeout.withRemainingTimeout(command.spec().name(), arguments, waitedMillis);
         ByteBuf frame = waitedMillis == 0
                 ? command.request().frame().retain()
-                : RequestReader.request(ByteBufAllocator.DEFAULT, sent).frame();
+                : RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, sent).frame();
         BlockedCall call =
                 new BlockedCall(command, arguments, frame, backend, DedicatedConnection.borrow(session, node));
         blockedCalls.put(command.client(), call);
@@ -101,7 +101,7 @@ public final class BlockingCommands {
     }
 
     /** Returns the approximate memory retained for a client's blocked command. */
-    public long bytes(ClientContext client) {
+    public long retainedBytes(ClientContext client) {
         BlockedCall call = blockedCalls.isEmpty() ? null : blockedCalls.get(client);
         return call == null ? 0 : call.retainedBytes;
     }
@@ -130,7 +130,7 @@ public final class BlockingCommands {
                         .add(call);
             }
         }
-        moved.values().forEach(atNode -> unblock(atNode, 1));
+        moved.values().forEach(nodeCalls -> unblock(nodeCalls, 1));
     }
 
     /**
@@ -204,7 +204,7 @@ public final class BlockingCommands {
             completed = true;
             Redirect redirect = redirects.parse(reply);
             if (redirect != null && redirect.kind() == Redirect.Kind.TRY_AGAIN) {
-                connection.close(); // a demoted primary closes it after UNBLOCKED
+                connection.close(); // a demoted primary closes the connection after UNBLOCKED
             }
             CompletableFuture<?> released = connection.release();
             if (unblockRequested
@@ -215,7 +215,7 @@ public final class BlockingCommands {
             } else if (redirect != null) {
                 reply.release();
                 if (!scheduleRetry(redirect, loop.nanoTime() - sentAtNanos)) {
-                    command.pending().error(redirect.clientError());
+                    command.pending().completeWithError(redirect.clientError());
                 }
             } else {
                 super.onReply(reply);
@@ -234,7 +234,8 @@ public final class BlockingCommands {
             if (redirect != null && scheduleRetry(redirect, 0)) {
                 return;
             }
-            // The command was not sent, possibly because a move fenced the node while the connection was opening.
+            // The command was not sent, possibly because resharding raised the node's minimum topology version while
+            // the connection was opening.
             loop.eventLoop().execute(() -> {
                 if (!loop.isClosed() && loop.table().generation() != generation) {
                     resend();

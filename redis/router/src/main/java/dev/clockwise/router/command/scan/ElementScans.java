@@ -24,7 +24,7 @@ import java.util.List;
  * restarts. A scan therefore misses no element, but may return duplicates.
  */
 public final class ElementScans {
-    /** Keeps the client's cursor below 2^53 for 32-bit server cursors. */
+    /** Width of the server hash, chosen to keep the client's cursor below 2^53 for 32-bit server cursors. */
     private static final int SERVER_HASH_BITS = 21;
 
     private static final int SERVER_HASH_MASK = (1 << SERVER_HASH_BITS) - 1;
@@ -43,13 +43,13 @@ public final class ElementScans {
                 .get(0);
         JoinedReply reply = new JoinedReply(
                 command.pending(),
-                replies -> forClient(command.client(), part.node(), replies[0], command.failedOver()),
+                replies -> withClientCursor(command.client(), part.node(), replies[0], command.failedOver()),
                 1);
-        backend.sendRead(command, part.node(), reply.call(0, forServer(part.node(), part.frame()), true));
+        backend.sendRead(command, part.node(), reply.newPartCall(0, withServerCursor(part.node(), part.frame()), true));
     }
 
     /** Rewrites a command to use the server's cursor. Takes ownership of the frame; the caller owns the result. */
-    public static ByteBuf forServer(Node node, ByteBuf frame) {
+    public static ByteBuf withServerCursor(Node node, ByteBuf frame) {
         List<ByteBuf> arguments = ValueParser.elements(frame);
         long cursor;
         try {
@@ -64,7 +64,7 @@ public final class ElementScans {
         ByteBuf rewritten = ByteBufAllocator.DEFAULT.ioBuffer(frame.readableBytes());
         RespWriter out = new RespWriter(rewritten, RespWriter.RESP2).array(arguments.size());
         arguments.subList(0, CURSOR_ARGUMENT).forEach(out::raw);
-        out.blob(Long.toString(serverCursor));
+        out.bulkString(Long.toString(serverCursor));
         arguments.subList(CURSOR_ARGUMENT + 1, arguments.size()).forEach(out::raw);
         frame.release();
         return rewritten;
@@ -73,7 +73,7 @@ public final class ElementScans {
     /**
      * Rewrites a reply to use a client cursor, or the restart cursor. The caller retains ownership of {@code reply}.
      */
-    private static ByteBuf forClient(ClientContext client, Node node, ByteBuf reply, boolean restart) {
+    private static ByteBuf withClientCursor(ClientContext client, Node node, ByteBuf reply, boolean restart) {
         List<ByteBuf> page = ValueParser.elements(reply);
         long serverCursor = page.size() == 2 ? parseCursor(page.get(0)) : 0;
         if (page.size() != 2 || (serverCursor == 0 && !restart)) {
@@ -84,11 +84,11 @@ public final class ElementScans {
         }
         String clientCursor =
                 Long.toString(restart ? RESTART_CURSOR : (serverCursor << SERVER_HASH_BITS) | serverHash(node));
-        return client.encode(out -> out.array(2).blob(clientCursor).raw(page.get(1)));
+        return client.encode(out -> out.array(2).bulkString(clientCursor).raw(page.get(1)));
     }
 
     /** Rewrites the cursors in an EXEC reply. {@code scans} holds the indexes of the scan commands. */
-    public static ByteBuf forClient(ClientContext client, Node node, ByteBuf reply, BitSet scans) {
+    public static ByteBuf withClientCursor(ClientContext client, Node node, ByteBuf reply, BitSet scans) {
         List<ByteBuf> replies = new ArrayList<>(ValueParser.elements(reply));
         if (reply.getByte(reply.readerIndex()) != '*' || replies.size() < scans.length()) {
             return reply.retainedDuplicate(); // The transaction was not executed.
@@ -96,7 +96,7 @@ public final class ElementScans {
         List<ByteBuf> rewrittenPages = new ArrayList<>();
         try {
             scans.stream().forEach(index -> {
-                ByteBuf page = forClient(client, node, replies.get(index), false);
+                ByteBuf page = withClientCursor(client, node, replies.get(index), false);
                 rewrittenPages.add(page);
                 replies.set(index, page);
             });

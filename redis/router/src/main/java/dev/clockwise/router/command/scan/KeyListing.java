@@ -55,7 +55,7 @@ public final class KeyListing {
         try {
             cursor = Long.parseUnsignedLong(command.request().argument(1).toString(StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {
-            command.pending().error("ERR invalid cursor");
+            command.pending().completeWithError("ERR invalid cursor");
             return;
         }
 
@@ -68,14 +68,14 @@ public final class KeyListing {
                 new RespWriter(frame, RespWriter.RESP2).array(command.request().argumentCount());
         for (int i = 0; i < command.request().argumentCount(); i++) {
             if (i == 1) {
-                out.blob(Long.toString(nodeCursor));
+                out.bulkString(Long.toString(nodeCursor));
             } else {
-                out.blob(command.request().argument(i));
+                out.bulkString(command.request().argument(i));
             }
         }
         JoinedReply reply =
                 new JoinedReply(command.pending(), replies -> translateReply(command, planner, index, replies[0]), 1);
-        backend.sendRead(command, nodes.get(index), reply.call(0, frame, true));
+        backend.sendRead(command, nodes.get(index), reply.newPartCall(0, frame, true));
     }
 
     private ByteBuf translateReply(Command command, RoutePlanner planner, int index, ByteBuf reply) {
@@ -89,13 +89,14 @@ public final class KeyListing {
         if (nodeCursor >>> CURSOR_BITS != 0) {
             return cursorTooLarge(client, nodeCursor);
         }
-        boolean last = nodeCursor == 0 && index + 1 == planner.table().serving().size();
+        boolean scanComplete =
+                nodeCursor == 0 && index + 1 == planner.table().serving().size();
         long nextIndex = nodeCursor == 0 ? index + 1L : index;
-        long next = last ? 0 : (nodeCursor << NODE_BITS) | (nodeNumberBase(planner) + nextIndex);
+        long next = scanComplete ? 0 : (nodeCursor << NODE_BITS) | (nodeNumberBase(planner) + nextIndex);
         List<ByteBuf> keys = filterVisible(planner, planner.table().serving().get(index), elements.get(1));
         return client.encode(out -> {
             out.array(2)
-                    .blob(Long.toUnsignedString(command.failedOver() ? RESTART_CURSOR : next))
+                    .bulkString(Long.toUnsignedString(command.failedOver() ? RESTART_CURSOR : next))
                     .array(keys.size());
             keys.forEach(out::raw);
         });
@@ -130,7 +131,7 @@ public final class KeyListing {
             backend.sendRead(
                     command,
                     nodes.get(i),
-                    joined.call(i, command.request().frame().retainedDuplicate(), true));
+                    joined.newPartCall(i, command.request().frame().retainedDuplicate(), true));
         }
     }
 
@@ -169,7 +170,7 @@ public final class KeyListing {
         List<KeySearch> nodes = planner.nodesWithAllKeys().stream()
                 .map(node -> new KeySearch(node, ScanCursor.ofKeys(), backend.scanner(command.client(), node)))
                 .toList();
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
         List<CompletableFuture<Value>> candidates = nodes.stream()
                 .map(node -> NodeClient.over(call -> backend.sendRead(command, node.node(), call))
                         .execute("RANDOMKEY"))
@@ -189,7 +190,8 @@ public final class KeyListing {
                 }
             }
             if (found.isEmpty() && error != null) {
-                command.pending().error(NodeClient.CommandFailure.of(error).error());
+                command.pending()
+                        .completeWithError(NodeClient.CommandFailure.of(error).error());
             } else {
                 chooseOrSearch(command, planner, found, inconclusive);
             }
@@ -201,7 +203,7 @@ public final class KeyListing {
         if (!found.isEmpty()) {
             Value.Text key =
                     (Value.Text) found.get(command.session().loop().random().nextInt(found.size()));
-            command.reply(out -> out.blob(key.bytes()));
+            command.reply(out -> out.bulkString(key.bytes()));
         } else if (nodes.isEmpty() || command.session().isClosed()) {
             command.reply(RespWriter::nullValue);
         } else {
@@ -220,7 +222,8 @@ public final class KeyListing {
                     })
                     .exceptionally(error -> {
                         command.pending()
-                                .error(NodeClient.CommandFailure.of(error).error());
+                                .completeWithError(
+                                        NodeClient.CommandFailure.of(error).error());
                         return null;
                     });
         }

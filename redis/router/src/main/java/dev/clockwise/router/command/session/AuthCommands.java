@@ -18,13 +18,13 @@ public final class AuthCommands {
 
     private static final String WRONGPASS_ERROR = "WRONGPASS invalid username-password pair or user is disabled.";
 
-    private final Authenticator users;
+    private final Authenticator authenticator;
 
     private final Supplier<String> serverVersion;
 
-    public AuthCommands(Authenticator users, Supplier<String> serverVersion) {
+    public AuthCommands(Authenticator authenticator, Supplier<String> serverVersion) {
         this.serverVersion = serverVersion;
-        this.users = users;
+        this.authenticator = authenticator;
     }
 
     public static boolean isAllowedBeforeAuth(CommandSpec spec) {
@@ -37,11 +37,12 @@ public final class AuthCommands {
     void auth(RedisClient client, Command command) {
         Request request = command.request();
         if (request.argumentCount() > 3) {
-            command.pending().error("ERR syntax error");
-        } else if (request.argumentCount() == 2 && !users.isAuthRequired()) {
+            command.pending().completeWithError("ERR syntax error");
+        } else if (request.argumentCount() == 2 && !authenticator.isAuthRequired()) {
             command.pending()
-                    .error("ERR AUTH <password> called without any password configured for the default user."
-                            + " Are you sure your configuration is correct?");
+                    .completeWithError(
+                            "ERR AUTH <password> called without any password configured for the default user."
+                                    + " Are you sure your configuration is correct?");
         } else {
             boolean hasUser = request.argumentCount() == 3;
             String user = hasUser ? text(request, 1) : Authenticator.DEFAULT_USER;
@@ -58,7 +59,7 @@ public final class AuthCommands {
         if (request.argumentCount() > 1) {
             if (!request.argumentEquals(1, "2") && !request.argumentEquals(1, "3")) {
                 command.pending()
-                        .error(
+                        .completeWithError(
                                 text(request, 1).matches("-?[0-9]{1,18}")
                                         ? "NOPROTO unsupported protocol version"
                                         : "ERR Protocol version is not an integer or out of range");
@@ -73,11 +74,11 @@ public final class AuthCommands {
             } else if (request.argumentEquals(i, "setname") && i + 1 < request.argumentCount()) {
                 name = text(request, ++i);
                 if (!isValidClientName(name)) {
-                    command.pending().error(INVALID_NAME_ERROR);
+                    command.pending().completeWithError(INVALID_NAME_ERROR);
                     return;
                 }
             } else {
-                command.pending().error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
+                command.pending().completeWithError("ERR Syntax error in HELLO option '" + text(request, i) + "'");
                 return;
             }
         }
@@ -88,7 +89,7 @@ public final class AuthCommands {
             authenticate(client, command, user, password, onSuccess);
         } else if (!command.session().requests().isLoggedIn()) {
             command.pending()
-                    .error(
+                    .completeWithError(
                             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
                                     + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
                                     + " version at the same time");
@@ -99,39 +100,39 @@ public final class AuthCommands {
 
     /** Verifies a password, possibly on another thread. The client is paused until the result is known. */
     private void authenticate(RedisClient client, Command command, String user, byte[] password, Runnable onSuccess) {
-        if (!users.isAuthRequired()) { // behave like Redis without a password
+        if (!authenticator.isAuthRequired()) { // behave like Redis without a password
             if (user.equals(Authenticator.DEFAULT_USER)) {
                 onSuccess.run();
             } else {
-                command.pending().error(WRONGPASS_ERROR);
+                command.pending().completeWithError(WRONGPASS_ERROR);
             }
             return;
         }
         EventLoop loop = command.session().loop().eventLoop();
-        users.authenticate(user, password, command.session().sink().remoteAddress(), verdict -> {
+        authenticator.authenticate(user, password, command.session().sink().remoteAddress(), result -> {
             if (loop.inEventLoop()) {
-                onAuthResult(client, command, user, verdict, onSuccess);
+                onAuthResult(client, command, user, result, onSuccess);
             } else {
-                loop.execute(() -> onAuthResult(client, command, user, verdict, onSuccess));
+                loop.execute(() -> onAuthResult(client, command, user, result, onSuccess));
             }
         });
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
     }
 
     private static void onAuthResult(
-            RedisClient client, Command command, String user, Authenticator.Result verdict, Runnable onSuccess) {
+            RedisClient client, Command command, String user, Authenticator.Result result, Runnable onSuccess) {
         if (command.session().isClosed()) {
             return;
         }
-        switch (verdict) {
+        switch (result) {
             case ACCEPTED -> {
                 client.user(user);
                 command.session().requests().setLoggedIn(true);
                 onSuccess.run();
             }
-            case REJECTED -> command.pending().error(WRONGPASS_ERROR);
+            case REJECTED -> command.pending().completeWithError(WRONGPASS_ERROR);
             case BUSY -> {
-                command.pending().error("ERR too many concurrent logins: try again");
+                command.pending().completeWithError("ERR too many concurrent logins: try again");
                 command.session().closeGracefully();
             }
         }
@@ -141,19 +142,19 @@ public final class AuthCommands {
         client.switchProtocol(version);
         client.name(name);
         command.reply(out -> out.map(7)
-                .blob("server")
-                .blob("redis")
-                .blob("version")
-                .blob(serverVersion.get())
-                .blob("proto")
+                .bulkString("server")
+                .bulkString("redis")
+                .bulkString("version")
+                .bulkString(serverVersion.get())
+                .bulkString("proto")
                 .integer(client.respVersion())
-                .blob("id")
+                .bulkString("id")
                 .integer(command.session().id())
-                .blob("mode")
-                .blob("standalone")
-                .blob("role")
-                .blob("master")
-                .blob("modules")
+                .bulkString("mode")
+                .bulkString("standalone")
+                .bulkString("role")
+                .bulkString("master")
+                .bulkString("modules")
                 .array(0));
     }
 

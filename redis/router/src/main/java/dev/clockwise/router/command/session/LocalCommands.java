@@ -14,21 +14,21 @@ import java.util.concurrent.TimeUnit;
 public final class LocalCommands {
 
     private final ClientRegistry clients;
-    private final AuthCommands login;
+    private final AuthCommands authCommands;
 
-    public LocalCommands(ClientRegistry clients, AuthCommands login) {
+    public LocalCommands(ClientRegistry clients, AuthCommands authCommands) {
         this.clients = clients;
-        this.login = login;
+        this.authCommands = authCommands;
     }
 
     public void serve(RedisClient client, Command command) {
         switch (command.spec().name()) {
-            case "hello" -> login.hello(client, command);
+            case "hello" -> authCommands.hello(client, command);
             case "select" -> {
                 RoutePlanner.requireDatabaseZero(command.request());
                 command.reply("OK");
             }
-            case "auth" -> login.auth(client, command);
+            case "auth" -> authCommands.auth(client, command);
             case "client|setname" -> setName(client, command);
             case "reset" -> reset(client, command);
             case "quit" -> {
@@ -42,19 +42,19 @@ public final class LocalCommands {
     private void writeReply(RedisClient client, CommandSpec spec, Request request, RespWriter out) {
         switch (spec.name()) {
             case "ping" -> ping(client, request, out);
-            case "echo" -> out.blob(request.argument(1));
+            case "echo" -> out.bulkString(request.argument(1));
             case "time" -> time(out);
-            case "role" -> out.array(3).blob("master").integer(0).array(0);
-            case "acl|whoami" -> out.blob(client.user());
+            case "role" -> out.array(3).bulkString("master").integer(0).array(0);
+            case "acl|whoami" -> out.bulkString(client.user());
             case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {
                 if (client.name().isEmpty()) {
                     out.nullValue();
                 } else {
-                    out.blob(client.name());
+                    out.bulkString(client.name());
                 }
             }
-            case "client|setinfo" -> out.simple("OK");
+            case "client|setinfo" -> out.simpleString("OK");
             // redis-cli continues only if it receives exactly this error text.
             case "readonly", "readwrite" -> out.error("ERR This instance has cluster support disabled");
             case "client|info" -> out.verbatim(clientListLine(client));
@@ -74,7 +74,7 @@ public final class LocalCommands {
 
     private static void reset(RedisClient client, Command command) {
 
-        client.session().awaitReplies();
+        client.session().pauseUntilReplied();
         client.transaction().reset();
 
         client.switchProtocol(RespWriter.RESP2);
@@ -88,18 +88,18 @@ public final class LocalCommands {
         if (request.argumentCount() > 2) {
             out.error("ERR wrong number of arguments for 'ping' command");
         } else if (client.subscriptions().isInSubscriberMode()) {
-            out.array(2).blob("pong");
-            out.blob(request.argumentCount() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
+            out.array(2).bulkString("pong");
+            out.bulkString(request.argumentCount() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
         } else if (request.argumentCount() == 2) {
-            out.blob(request.argument(1));
+            out.bulkString(request.argument(1));
         } else {
-            out.simple("PONG");
+            out.simpleString("PONG");
         }
     }
 
     private static void time(RespWriter out) {
         long micros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        out.array(2).blob(Long.toString(micros / 1_000_000)).blob(Long.toString(micros % 1_000_000));
+        out.array(2).bulkString(Long.toString(micros / 1_000_000)).bulkString(Long.toString(micros % 1_000_000));
     }
 
     private static String clientListLine(RedisClient client) {
@@ -113,7 +113,7 @@ public final class LocalCommands {
     private static void setName(RedisClient client, Command command) {
         String name = command.request().argument(2).toString(StandardCharsets.UTF_8);
         if (!AuthCommands.isValidClientName(name)) {
-            command.pending().error(AuthCommands.INVALID_NAME_ERROR);
+            command.pending().completeWithError(AuthCommands.INVALID_NAME_ERROR);
         } else {
             client.name(name);
             command.reply("OK");

@@ -41,8 +41,8 @@ final class ExecCall extends RelayedCall {
     private final PendingReply pending;
 
     /**
-     * A script's error may contain line breaks, which leaves extra bytes on the connection and makes it unsafe to
-     * reuse.
+     * Whether the transaction contains a script. A script's error may contain line breaks, which leave extra bytes on
+     * the connection and make it unsafe to reuse.
      */
     private boolean hasScript;
 
@@ -100,7 +100,7 @@ final class ExecCall extends RelayedCall {
             if (queuedCommand.spec().routingMode() == RoutingMode.ELEMENT_SCAN) {
                 scans.set(i);
                 ByteBuf frame =
-                        ElementScans.forServer(connection.node(), Unpooled.wrappedBuffer(queuedCommand.frame()));
+                        ElementScans.withServerCursor(connection.node(), Unpooled.wrappedBuffer(queuedCommand.frame()));
                 commands.set(i, QueuedCommand.of(frame, queuedCommand.spec(), queuedCommand.keys()));
             }
         }
@@ -109,9 +109,9 @@ final class ExecCall extends RelayedCall {
 
     private void completeWithError(String error) {
         if (partConsumer == null) {
-            pending.error(error);
+            pending.completeWithError(error);
         } else {
-            partConsumer.accept(client.session().error(error));
+            partConsumer.accept(client.session().encodeError(error));
         }
     }
 
@@ -160,7 +160,7 @@ final class ExecCall extends RelayedCall {
         } else if (scans.isEmpty()) {
             super.onReply(reply);
         } else {
-            pending.complete(() -> ElementScans.forClient(client, connection.node(), reply, scans));
+            pending.complete(() -> ElementScans.withClientCursor(client, connection.node(), reply, scans));
             reply.release();
         }
     }
@@ -168,9 +168,11 @@ final class ExecCall extends RelayedCall {
     /** Rewrites the scan cursors in a reply, taking ownership of the buffer. */
     private ByteBuf withClientCursors(ByteBuf reply) {
         try {
-            return scans.isEmpty() ? reply.retain() : ElementScans.forClient(client, connection.node(), reply, scans);
+            return scans.isEmpty()
+                    ? reply.retain()
+                    : ElementScans.withClientCursor(client, connection.node(), reply, scans);
         } catch (RuntimeException e) {
-            return client.session().error(PendingReply.UNEXPECTED_REPLY_ERROR);
+            return client.session().encodeError(PendingReply.UNEXPECTED_REPLY_ERROR);
         } finally {
             reply.release();
         }
@@ -187,7 +189,7 @@ final class ExecCall extends RelayedCall {
             return false;
         }
         if (!scheduleRetry(redirect)) {
-            pending.error(DISCARDED + " " + redirect.clientError());
+            pending.completeWithError(DISCARDED + " " + redirect.clientError());
         }
         return true;
     }

@@ -35,7 +35,7 @@ final class SplitTransaction {
     /** The commands for one node. */
     private record Part(int number, List<QueuedCommand> commands) {}
 
-    /** The index of a reply among those of a part. */
+    /** The position of a command's reply within the EXEC reply of a part. */
     private record ReplyPosition(int part, int index) {}
 
     /** A client command. The plan is null unless the command is itself split by key. */
@@ -47,12 +47,13 @@ final class SplitTransaction {
     private final List<Step> steps = new ArrayList<>();
 
     /**
-     * Plans the commands; those without keys go to {@code defaultNode}. Throws if the transaction is rejected or held.
+     * Plans the commands; those without keys go to {@code defaultNode}. Throws if the transaction is rejected or must
+     * wait for resharding.
      */
     SplitTransaction(ClientContext client, RoutePlanner planner, List<QueuedCommand> commands, Node defaultNode) {
         this.client = client;
         for (QueuedCommand command : commands) {
-            Request request = command.request();
+            Request request = command.parseRequest();
             try {
                 RoutePlan plan = planner.transactionPlan(command.spec(), request);
                 if (plan == null) {
@@ -148,7 +149,7 @@ final class SplitTransaction {
                 .replace(ExecCall.DISCARDED, "")
                 .strip();
         return client.session()
-                .error("ERR this command's node discarded its part of a split transaction, but other"
+                .encodeError("ERR this command's node discarded its part of a split transaction, but other"
                         + " nodes may have executed theirs: " + cause);
     }
 }

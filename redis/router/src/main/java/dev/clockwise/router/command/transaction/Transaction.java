@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transaction {
     /**
-     * The minimum number of topology versions needed to move a key away and back: hold, cutover, copy, hold, cutover.
+     * The minimum number of topology versions needed to move a key away and back: hold (the pause before a cutover),
+     * cutover, copy, hold, cutover.
      */
     private static final int MIN_ROUND_TRIP_VERSIONS = 5;
 
@@ -54,16 +55,16 @@ public final class Transaction {
 
     private long bytes;
 
-    /** The node of these keys; null if there are none, or if the table has changed. */
+    /** The node that owns {@link #keys}; null if there are no keys, or if the routing table has changed. */
     private @Nullable Node node;
 
-    /** The connection that watches, or that is being opened for WATCH or EXEC. */
+    /** The connection on which WATCH was sent, or that is being opened for WATCH or EXEC. */
     private @Nullable DedicatedConnection pinned;
 
     /** The latest topology version under which the watch was valid. */
     private long watchVersion;
 
-    /** Between MULTI and EXEC. */
+    /** Whether the client is between MULTI and EXEC. */
     private boolean open;
 
     private boolean watching;
@@ -112,7 +113,7 @@ public final class Transaction {
         }
         if (watching && !isWatchInvalid(planner, connection)) {
             watchVersion = planner.table().version();
-            connection.rename();
+            connection.announceVersion();
         } else {
             keysMoved |= watching;
             unpin();
@@ -134,8 +135,8 @@ public final class Transaction {
         CommandSpec spec = command.spec();
         if (open) {
             switch (spec.name()) {
-                case "multi" -> command.pending().error("ERR MULTI calls can not be nested");
-                case "watch" -> command.pending().error("ERR WATCH inside MULTI is not allowed");
+                case "multi" -> command.pending().completeWithError("ERR MULTI calls can not be nested");
+                case "watch" -> command.pending().completeWithError("ERR WATCH inside MULTI is not allowed");
                 case "exec" -> exec(command, backend);
                 case "discard" -> cancel(command);
                 default -> queue(command, backend);
@@ -148,7 +149,9 @@ public final class Transaction {
                 }
                 case "watch" -> watch(command, backend);
                 case "unwatch" -> cancel(command);
-                default -> command.pending().error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
+                default ->
+                    command.pending()
+                            .completeWithError("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
             }
         }
     }
@@ -164,7 +167,7 @@ public final class Transaction {
         recordKeys(planner, target, command);
         watching = true;
         watchVersion = planner.table().version();
-        client.session().awaitReplies();
+        client.session().pauseUntilReplied();
         connection.watch(
                 command,
                 reply -> skipWatch(command, backend, backend.redirects().parse(reply), connection.node()),
@@ -192,7 +195,7 @@ public final class Transaction {
         requireAllowed(command.spec(), command.request());
         Node target = null;
         if (isSplittable(planner)) {
-            requirePlan(planner, command);
+            requireRoutable(planner, command);
         } else {
             target = nodeIncluding(planner, command);
         }
@@ -211,7 +214,7 @@ public final class Transaction {
         return maySplit && !watching && planner.maySplitTransactions();
     }
 
-    private void requirePlan(RoutePlanner planner, Command command) {
+    private void requireRoutable(RoutePlanner planner, Command command) {
         RoutePlan plan = planner.transactionPlan(command.spec(), command.request());
         if (plan != null) {
             plan.parts().forEach(part -> part.frame().release());
@@ -233,8 +236,8 @@ public final class Transaction {
         }
     }
 
-    /** Returns the node of the keys so far, or null if there are none or they have moved. */
-    private @Nullable Node node(RoutePlanner planner) {
+    /** Returns the node that owns the transaction's keys, or null if there are no keys or they have moved. */
+    private @Nullable Node resolveNode(RoutePlanner planner) {
         if (node == null && !keysMoved && !keys.isEmpty()) {
             node = planner.transactionNode(keys);
             keysMoved = node == null;
@@ -242,12 +245,12 @@ public final class Transaction {
         return node;
     }
 
-    /** Returns the node of the keys so far together with the keys of another command. */
+    /** Returns the node that owns both the transaction's keys and the keys of the given command. */
     private @Nullable Node nodeIncluding(RoutePlanner planner, Command command) {
         if (!keys.isEmpty() && !planner.runsOnAnyNode(command.spec())) {
             planner.requireCompatible(keys.get(0), command.spec(), command.request());
         }
-        Node before = node(planner);
+        Node before = resolveNode(planner);
         return keysMoved ? null : planner.transactionNode(command.spec(), command.request(), before);
     }
 
@@ -294,14 +297,14 @@ public final class Transaction {
                     return;
                 }
             }
-            Node target = aborted ? null : node(planner);
+            Node target = aborted ? null : resolveNode(planner);
             if (aborted) {
-                command.pending().error(ExecCall.DISCARDED);
+                command.pending().completeWithError(ExecCall.DISCARDED);
             } else if (keysMoved && watching) {
                 command.reply(RespWriter::nullArray);
             } else if (keysMoved) {
                 command.pending()
-                        .error("EXECABORT Transaction discarded because its keys are no longer on one node:"
+                        .completeWithError("EXECABORT Transaction discarded because its keys are no longer on one node:"
                                 + " nothing was executed; give them the same hash tag");
             } else if (target != null) {
                 send(acquireConnection(backend.redirects().target(command, target)), command, backend);
@@ -312,12 +315,12 @@ public final class Transaction {
                 send(acquireConnection(planner.anyNode()), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().error(ExecCall.DISCARDED + " " + refused.error());
+            command.pending().completeWithError(ExecCall.DISCARDED + " " + refused.error());
         }
         reset();
     }
 
-    /** Sends each node its own transaction. Nothing is sent unless all of them can be reached. */
+    /** Sends each node its own transaction. Nothing is sent unless all of the nodes are reachable. */
     private void sendSplit(Command exec, Backend backend) {
         Node first = Objects.requireNonNull(backend.planner().transactionNode(keys.subList(0, 1)));
         SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
@@ -354,7 +357,7 @@ public final class Transaction {
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
-        client.session().awaitReplies();
+        client.session().pauseUntilReplied();
         backend.sendTransaction(exec, parts);
     }
 
@@ -379,7 +382,7 @@ public final class Transaction {
      * can reuse it.
      */
     private void cancel(Command command) {
-        client.session().awaitReplies();
+        client.session().pauseUntilReplied();
         unpin(() -> command.reply("OK"));
         reset();
     }

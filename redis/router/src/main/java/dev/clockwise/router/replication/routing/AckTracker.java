@@ -30,7 +30,7 @@ final class AckTracker implements ClientContext.Attachment {
     private long version;
 
     /** Whether a write was acknowledged, and then not confirmed by its replicas. */
-    private boolean lost;
+    private boolean hasUnconfirmedWrite;
 
     private boolean reported;
     private @Nullable Runnable pendingWait;
@@ -43,7 +43,7 @@ final class AckTracker implements ClientContext.Attachment {
         if (reported) {
             reported = false;
             minReplicas = NO_WRITE;
-            lost = false;
+            hasUnconfirmedWrite = false;
         }
         version = pendingWrites++ == 0 && minReplicas == NO_WRITE ? writeVersion : version;
     }
@@ -51,7 +51,7 @@ final class AckTracker implements ClientContext.Attachment {
     /** Records a finished write. {@code replicas} is negative if replication failed. */
     void onWriteFinished(int replicas, boolean failedAfterAck) {
         minReplicas = replicas < 0 ? minReplicas : Math.min(minReplicas, replicas);
-        lost |= failedAfterAck;
+        hasUnconfirmedWrite |= failedAfterAck;
         Runnable callback = pendingWait;
         if (--pendingWrites == 0 && callback != null) {
             pendingWait = null;
@@ -62,7 +62,7 @@ final class AckTracker implements ClientContext.Attachment {
     /** Returns the result of WAIT once no write is pending. Every in-sync node has every confirmed write. */
     private int acknowledgedReplicas(@Nullable Membership membership) {
         reported = true;
-        if (lost || membership == null) {
+        if (hasUnconfirmedWrite || membership == null) {
             return 0;
         }
         return minReplicas != NO_WRITE && membership.version() == version
@@ -75,26 +75,26 @@ final class AckTracker implements ClientContext.Attachment {
      * replicas.
      */
     void serveWait(Command command) {
-        long timeout = parseInteger(command.request(), 2);
-        long wanted = parseInteger(command.request(), 1);
-        if (timeout < 0) {
+        long timeoutMillis = parseInteger(command.request(), 2);
+        long requiredReplicas = parseInteger(command.request(), 1);
+        if (timeoutMillis < 0) {
             throw new RefusedException("ERR timeout is negative");
         }
         FleetLoop loop = command.session().loop();
-        if (pendingWrites == 0 || wanted <= 0) {
+        if (pendingWrites == 0 || requiredReplicas <= 0) {
             reply(
                     command,
                     pendingWrites > 0 ? 0 : acknowledgedReplicas(loop.table().membership()));
             return;
         }
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
         Future<?> timer = loop.eventLoop()
                 .schedule(
                         () -> {
                             pendingWait = null;
                             reply(command, 0);
                         },
-                        timeout == 0 ? MAX_WAIT_MILLIS : Math.min(timeout, MAX_WAIT_MILLIS),
+                        timeoutMillis == 0 ? MAX_WAIT_MILLIS : Math.min(timeoutMillis, MAX_WAIT_MILLIS),
                         TimeUnit.MILLISECONDS);
         pendingWait = () -> {
             timer.cancel(false);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Replicates a transaction or a blocking command. Its keys are copied when all its calls have ended, just before the last call
- * receives its result. Used in one event loop.
+ * Replicates the keys of a transaction or a blocking command. Copying starts when all of the command's calls have
+ * completed, just before the last call receives its result. Confined to one event loop.
  */
 final class DeferredCopies {
     private final Replicator replicator;
@@ -33,10 +33,11 @@ final class DeferredCopies {
     }
 
     /**
-     * Returns the call to send in place of another. Track all calls before sending any.
+     * Wraps a call so that its keys are replicated, and returns the wrapper to send. All calls must be tracked before
+     * the first one is sent.
      *
-     * @param hasRun tells from the reply whether the keys must be copied
-     * @param unwrap returns the client's form of the reply, and reports the undeclared keys that scripts wrote
+     * @param hasRun determines from the reply whether the keys must be copied
+     * @param unwrap converts the reply for the client, and reports the undeclared keys that scripts wrote
      */
     Call track(
             NodeConnection connection,
@@ -44,7 +45,7 @@ final class DeferredCopies {
             List<byte[]> keys,
             Predicate<ByteBuf> hasRun,
             BiFunction<ByteBuf, Consumer<byte[]>, ByteBuf> unwrap) {
-        Replicator.WriteContext context = replicator.enterVersion(connection, membership);
+        Replicator.WriteContext context = replicator.recordVersion(connection, membership);
         Consumer<byte[]> addKey = key -> copies.add(new PendingCopies.DeferredKey(context, key));
         keys.forEach(addKey);
         pendingCalls++;

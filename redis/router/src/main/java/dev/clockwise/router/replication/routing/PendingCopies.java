@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Withholds the reply to one command until its keys are copied to their replicas. Used in one event loop. */
+/**
+ * Tracks the replication of one command's keys, and withholds the reply until the replicas have them if the
+ * acknowledgment mode requires that. Confined to one event loop.
+ */
 final class PendingCopies implements Replicator.Callback {
     private static final int KEYS_PER_PAGE = 1024;
 
@@ -21,7 +24,7 @@ final class PendingCopies implements Replicator.Callback {
     private final Replicator replicator;
     private final AckTracker acks;
     private final @Nullable ReplyGate gate;
-    private final boolean read;
+    private final boolean isRead;
     private int outstanding;
     private int replicas = Integer.MAX_VALUE;
     private @Nullable String error;
@@ -31,22 +34,22 @@ final class PendingCopies implements Replicator.Callback {
      * Creates the tracker. {@code expected} is the number of callbacks that the caller will trigger, excluding
      * {@link #copyInPages}.
      */
-    PendingCopies(Replicator replicator, Command command, long version, int expected, boolean read) {
+    PendingCopies(Replicator replicator, Command command, long version, int expected, boolean isRead) {
         this.replicator = replicator;
         this.acks = AckTracker.of(command.client());
-        this.read = read;
+        this.isRead = isRead;
         this.outstanding = expected;
         ReplicationOptions options = command.session().loop().options().replication();
         // Backpressure: a router that falls behind makes its clients wait, whatever the acknowledgement mode is.
         boolean waits =
-                read || options.acknowledge() == ReplicationOptions.Acknowledge.ALL || !replicator.hasSpareCapacity();
+                isRead || options.acknowledge() == ReplicationOptions.Acknowledge.ALL || !replicator.hasSpareCapacity();
         this.gate = waits ? command.pending().addGate() : null;
-        if (!read) {
+        if (!isRead) {
             acks.onWriteStarted(version);
         }
     }
 
-    /** Adds keys. A script can write any number, so only one page of them is copied at a time. */
+    /** Copies additional keys one page at a time, because a script can write any number of keys. */
     void copyInPages(Iterator<DeferredKey> keys) {
         remaining = keys;
         for (int i = 0; i < KEYS_PER_PAGE && keys.hasNext(); i++) {
@@ -65,7 +68,7 @@ final class PendingCopies implements Replicator.Callback {
         if (outstanding > 0) {
             return;
         }
-        if (!read) {
+        if (!isRead) {
             acks.onWriteFinished(error == null ? replicas : -1, error != null && gate == null);
         }
         if (gate != null) {
@@ -75,7 +78,7 @@ final class PendingCopies implements Replicator.Callback {
 
     @Override
     public void onFailed(String reason) {
-        error = read
+        error = isRead
                 ? "TRYAGAIN the replicas did not confirm this read (" + reason + "): read again"
                 : Failure.Kind.UNKNOWN.code()
                         + " the command may have been executed, but the replicas did not confirm it (" + reason

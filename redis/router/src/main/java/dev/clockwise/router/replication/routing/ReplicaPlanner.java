@@ -19,7 +19,7 @@ import dev.clockwise.wire.resp.Request;
 import java.util.List;
 import java.util.Objects;
 
-/** The routing rules of a replicated ring, beyond those of the {@link ReplicaPolicy} for single keys. Not thread-safe. */
+/** Plans requests for a replicated topology. {@link ReplicaPolicy} routes the individual keys. Not thread-safe. */
 public final class ReplicaPlanner extends RoutePlanner {
     private final Membership membership;
     private final boolean quorumReads;
@@ -34,9 +34,9 @@ public final class ReplicaPlanner extends RoutePlanner {
         return membership;
     }
 
-    /** The keys of a write or a quorum read are copied from their primary to their replicas. */
+    /** Returns true for writes and quorum reads, whose keys are copied from the primary to the replicas. */
     @Override
-    public boolean needsConfirmation(CommandSpec spec) {
+    public boolean requiresReplication(CommandSpec spec) {
         return switch (spec.kind()) {
             case KEYLESS -> false;
             case READ -> quorumReads && spec.routingMode() != RoutingMode.ELEMENT_SCAN;
@@ -44,29 +44,32 @@ public final class ReplicaPlanner extends RoutePlanner {
         };
     }
 
-    /** Plans a read that a node has left unanswered. Its keys go to another in-sync copy if one exists. */
+    /**
+     * Plans the retry of a read that failed on a node. That node's keys are read from another in-sync copy if one
+     * exists.
+     */
     RoutePlan planAvoiding(CommandSpec spec, Request request, Node failed) {
         List<byte[]> keys = keysOf(spec, request);
         List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
         for (int i = 0; i < routes.size(); i++) {
             if (routes.get(i).node().equals(failed)) {
                 Holder other =
-                        ReplicaSet.threadLocal().load(membership, keys.get(i)).reader(membership, failed);
+                        ReplicaSet.threadLocal().load(membership, keys.get(i)).selectReadNode(membership, failed);
                 routes.set(i, new Route.To(other == null ? failed : other.node(), null));
             }
         }
         return plan(spec, request, routes, MultiKeyRule.SAME_NODE);
     }
 
-    /** A write must run under the version that it has announced to the primary. */
+    /** Returns false after a version change, because a blocked write must be resent under the new version. */
     @Override
     public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
         return sentVersion >= table().version() && super.mayStayBlocked(node, blockedKeys, sentVersion);
     }
 
     @Override
-    public List<Node> everyNode() {
-        List<Node> nodes = super.everyNode();
+    public List<Node> allNodes() {
+        List<Node> nodes = super.allNodes();
         if (nodes.isEmpty() || membership.isBehind()) {
             throw new RefusedException(
                     "TRYAGAIN this router has no in-sync node: the command was not executed; see the router's log");
@@ -81,6 +84,6 @@ public final class ReplicaPlanner extends RoutePlanner {
                     "TRYAGAIN some keys may have no in-sync copy, and this command needs all keys: it was not"
                             + " executed; see clockwise topology show");
         }
-        return everyNode();
+        return allNodes();
     }
 }

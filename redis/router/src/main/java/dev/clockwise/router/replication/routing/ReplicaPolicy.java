@@ -11,8 +11,9 @@ import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Route;
 
 /**
- * The key policy of a replicated topology. A write goes to the key's primary, if all its replicas can be reached and enough
- * are in sync. A read goes to the first in-sync holder that can be reached. Commands wait briefly for a failover. Thread-safe.
+ * The key policy of a replicated topology. A write goes to the key's primary if all of the key's replicas are reachable
+ * and enough of them are in sync. A read goes to the first reachable server with an in-sync copy. Commands wait briefly
+ * for a failover. Thread-safe.
  */
 public final class ReplicaPolicy implements KeyPolicy {
 
@@ -28,16 +29,16 @@ public final class ReplicaPolicy implements KeyPolicy {
     }
 
     @Override
-    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+    public boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length) {
         Membership membership = table.membership();
         if (membership == null) {
-            return delegate.ownerServes(table, owner, key, length);
+            return delegate.isServedByOwner(table, owner, key, length);
         }
         if (membership.isHealthy()) {
             return true;
         }
         ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key, length);
-        return replicaSet.inSync() == replicaSet.copies()
+        return replicaSet.inSyncCount() == replicaSet.copyCount()
                 && replicaSet.firstUnreachable(membership) == null
                 && !membership.isBehind();
     }
@@ -65,9 +66,9 @@ public final class ReplicaPolicy implements KeyPolicy {
         if (use != Use.READ) {
             return routeWrite(membership, replicaSet, primary);
         }
-        Holder reader = replicaSet.reader(membership, Node.NONE);
-        return reader != null
-                ? new Route.To(reader.node(), null)
+        Holder readHolder = replicaSet.selectReadNode(membership, Node.NONE);
+        return readHolder != null
+                ? new Route.To(readHolder.node(), null)
                 : heldOrRefused(
                         membership,
                         HealthCause.NO_IN_SYNC_COPY,
@@ -77,19 +78,20 @@ public final class ReplicaPolicy implements KeyPolicy {
     }
 
     private String noInSyncCopyError(Membership membership, ReplicaSet replicaSet) {
-        Holder last = replicaSet.completeCopy();
+        Holder lastInSync = replicaSet.completeCopy();
         boolean becomesMiss = options.lostKeys() == ReplicationOptions.LostKeys.MISS;
         if (membership.isInLegacyRecovery()) {
             return "TRYAGAIN no copy of this key is in sync: the command was not executed; wait until clockwise"
                     + " recover has finished";
-        } else if ((last != null && last.receivesWrites()) || (becomesMiss && replicaSet.bestCopy() != null)) {
+        } else if ((lastInSync != null && lastInSync.receivesWrites())
+                || (becomesMiss && replicaSet.bestCopy() != null)) {
             return "TRYAGAIN the nodes of this key are being resynced: the command was not executed";
         } else if (becomesMiss) {
             return "NODEDOWN no node of this key is in sync or joining: nothing was sent; start one of them, or see the router's log";
         }
-        return last == null
+        return lastInSync == null
                 ? "NODEDOWN the last in-sync copy of this key was lost in a restart or flush: nothing was sent; run clockwise recover"
-                : "NODEDOWN " + last + " has the last in-sync copy of this key, and is down: nothing was sent;"
+                : "NODEDOWN " + lastInSync + " has the last in-sync copy of this key, and is down: nothing was sent;"
                         + " bring it back; if its data is lost, run clockwise recover";
     }
 
@@ -106,13 +108,13 @@ public final class ReplicaPolicy implements KeyPolicy {
         if (replicaSet.awaitsPromotion() && membership.isAwaitingFailover()) {
             return HELD;
         }
-        int quorum = options.quorum(replicaSet.copies());
-        return replicaSet.inSync() >= quorum
+        int quorum = options.quorum(replicaSet.copyCount());
+        return replicaSet.inSyncCount() >= quorum
                 ? new Route.To(primary.node(), null)
                 : new Route.Refused(
                         HealthCause.WRITE_QUORUM,
                         Node.NONE,
-                        "NOREPLICAS " + replicaSet.inSync() + " of this key's " + replicaSet.copies()
+                        "NOREPLICAS " + replicaSet.inSyncCount() + " of this key's " + replicaSet.copyCount()
                                 + " copies are in sync, and a write needs " + quorum
                                 + ": nothing was sent; bring the nodes back, or lower minInSync");
     }

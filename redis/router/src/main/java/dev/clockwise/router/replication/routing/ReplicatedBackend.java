@@ -70,8 +70,8 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     public boolean tryExecute(Command command) {
-        wrappedScripts.prepare(command, membership);
-        if (command.spec().name().equals("wait") && command.treatment() != RoutingMode.TRANSACTION) {
+        wrappedScripts.resolveScripts(command, membership);
+        if (command.spec().name().equals("wait") && command.routingMode() != RoutingMode.TRANSACTION) {
             AckTracker.of(command.client()).serveWait(command);
             command.request().release();
             return true;
@@ -81,12 +81,12 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     public void checkLimits(Command command) {
-        List<byte[]> unused = checkedKeys(command);
+        List<byte[]> unused = validateAndGetKeys(command);
     }
 
-    /** Returns the keys that must be copied, or refuses the command. */
-    private List<byte[]> checkedKeys(Command command) {
-        if (!planner.needsConfirmation(command.spec())) {
+    /** Returns the keys to replicate, or throws if the command exceeds a replication limit. */
+    private List<byte[]> validateAndGetKeys(Command command) {
+        if (!planner.requiresReplication(command.spec())) {
             return List.of();
         }
         replicator.checkBacklog();
@@ -97,13 +97,13 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     protected void sendToOwner(Command command, Node owner) {
-        replicateKeys(command, checkedKeys(command), key -> owner);
+        replicateKeys(command, validateAndGetKeys(command), key -> owner);
         super.sendToOwner(command, owner);
     }
 
     @Override
     protected void sendKeyed(Command command, ReplyJoiner joiner) {
-        List<byte[]> keys = checkedKeys(command);
+        List<byte[]> keys = validateAndGetKeys(command);
         RoutePlan plan = command.failedNode().isNone()
                 ? plan(command)
                 : planner.planAvoiding(command.spec(), command.request(), command.failedNode());
@@ -155,24 +155,24 @@ public final class ReplicatedBackend extends StandaloneBackend {
      * exactly once with those keys.
      */
     private Consumer<List<byte[]>> replicateScriptKeys(Command command, Node node, List<byte[]> keys) {
-        if (!planner.needsConfirmation(command.spec())) {
+        if (!planner.requiresReplication(command.spec())) {
             return undeclared -> {};
         }
         NodeConnection connection = command.session().connection(node);
         PendingCopies copies = awaitCopies(command, keys.size() + 1);
         keys.forEach(key -> replicator.copyPipelined(connection, membership, key, copies));
-        Replicator.WriteContext context = replicator.enterVersion(connection, membership);
+        Replicator.WriteContext context = replicator.recordVersion(connection, membership);
         return undeclared -> {
-            copies.copyInPages(wrappedScripts.copyable(table, node, undeclared).stream()
+            copies.copyInPages(wrappedScripts.filterOwnedKeys(table, node, undeclared).stream()
                     .map(key -> new PendingCopies.DeferredKey(context, key))
                     .iterator());
-            copies.onCopied(membership.section().tolerated());
+            copies.onCopied(membership.replicationState().tolerated());
         };
     }
 
     private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request) {
         return wrappedScripts.rewrite(
-                spec, request, replicator.fullReplica(membership, planner.keysOf(spec, request)) != null);
+                spec, request, replicator.findFullReplica(membership, planner.keysOf(spec, request)) != null);
     }
 
     @Override
@@ -181,8 +181,8 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (spec.kind() == CommandKind.DELETE) {
             new ReplicatedFlush(command, planner, replicator).start();
         } else if (spec.name().equals("script|exists")) {
-            Request request =
-                    RequestReader.request(ByteBufAllocator.DEFAULT, wrappedScripts.rewriteExists(command.request()));
+            Request request = RequestReader.encodeRequest(
+                    ByteBufAllocator.DEFAULT, wrappedScripts.rewriteExists(command.request()));
             try {
                 sendPlan(command, planner.plan(spec, request), joiner);
             } finally {
@@ -198,18 +198,26 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
-        List<byte[]> keys = planner.needsConfirmation(command.spec())
+        List<byte[]> keys = planner.requiresReplication(command.spec())
                 ? planner.keysOf(command.spec(), command.request())
                 : List.of();
         Call tracked = keys.isEmpty()
                 ? call
                 : new DeferredCopies(replicator, membership, command)
-                        .track(transport(connection), call, keys, this::hasUsedKeys, (reply, undeclared) -> reply);
+                        .track(
+                                transport(connection),
+                                call,
+                                keys,
+                                this::shouldReplicateAfter,
+                                (reply, undeclared) -> reply);
         super.sendBlocking(command, connection, tracked);
     }
 
-    /** A blocking command that times out has changed nothing, but it has read its keys. */
-    private boolean hasUsedKeys(ByteBuf reply) {
+    /**
+     * Returns whether a blocking command's keys must be replicated after this reply. A command that timed out has only
+     * read its keys, which matters only for quorum reads.
+     */
+    private boolean shouldReplicateAfter(ByteBuf reply) {
         boolean quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
         return !RedisProtocol.isError(reply) && (quorumReads || !RedisProtocol.isNil(reply));
     }
@@ -223,7 +231,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     private TransactionPart track(Command exec, TransactionPart part, DeferredCopies copies) {
         List<byte[]> keys = part.commands().stream()
-                .filter(queued -> planner.needsConfirmation(queued.spec()))
+                .filter(queued -> planner.requiresReplication(queued.spec()))
                 .flatMap(queued -> queued.keys().stream())
                 .toList();
         boolean hasScript =
@@ -241,7 +249,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     private ByteBuf unwrap(Command exec, Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
         List<byte[]> written = new ArrayList<>();
         ByteBuf reply = wrappedScripts.unwrap(exec.client(), wrappedReply, true, written);
-        wrappedScripts.copyable(table, node, written).forEach(undeclared);
+        wrappedScripts.filterOwnedKeys(table, node, written).forEach(undeclared);
         return reply;
     }
 
@@ -250,7 +258,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (!ReplicatedScripts.isWrapped(queued.spec())) {
             return super.frameOf(queued);
         }
-        Request request = queued.request();
+        Request request = queued.parseRequest();
         ByteBuf frame = wrap(queued.spec(), request).frame();
         request.release();
         return frame;
@@ -259,7 +267,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     @Override
     protected boolean tryRetry(Command command, Node node, Failure failure) {
         if (failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command)) {
-            command.request().restoreArguments();
+            command.request().restoreOffsets();
             return command.retryOnce(failure, node);
         }
         if (command.spec().kind() == CommandKind.READ && !failure.isTimeout()) {
@@ -269,22 +277,24 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     /**
-     * Returns whether a read may go to another copy after a timeout. Its cost must be bounded by the size of its keys.
-     * Any other read may itself be what stalls its node, and would stall the next copy too.
+     * Returns whether a failed read may be retried on another replica. This is allowed only if the size of its keys
+     * bounds its cost, because a more expensive read may have stalled the first node and would stall the replica too.
      */
     private boolean mayFailOver(Command command) {
         CommandSpec spec = command.spec();
         return spec.kind() == CommandKind.READ
-                && !planner.needsConfirmation(spec)
-                && (command.treatment() == RoutingMode.SPLIT
-                        || (command.treatment() == RoutingMode.KEYED && spec.onlyKey() > 0))
+                && !planner.requiresReplication(spec)
+                && (command.routingMode() == RoutingMode.SPLIT
+                        || (command.routingMode() == RoutingMode.KEYED && spec.singleKeyIndex() > 0))
                 && !UNBOUNDED_READS.contains(spec.name());
     }
 
-    /** If a part of a split read fails, the whole command is planned again. */
+    /**
+     * Returns the call for one part of a command. If a part of a split read fails, the whole command is planned again.
+     */
     @Override
     protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
-        if (command.treatment() != RoutingMode.SPLIT || !mayFailOver(command)) {
+        if (command.routingMode() != RoutingMode.SPLIT || !mayFailOver(command)) {
             return super.partCall(command, part, joined, index);
         }
         command.request().frame().retain();
@@ -300,7 +310,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
                     joined.cancel();
                 } else {
-                    joined.put(index, command.session().error(failure.error()));
+                    joined.put(index, command.session().encodeError(failure.error()));
                 }
                 command.request().release();
             }

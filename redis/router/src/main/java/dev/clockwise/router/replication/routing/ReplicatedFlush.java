@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements FLUSHALL and FLUSHDB under replication. A real flush would erase the replication state and make every node
- * look restarted. Instead, each node is scanned and its primary keys are deleted as ordinary replicated writes. A
- * second scan removes keys that remain only on replicas after an unconfirmed delete. The flush is not atomic.
- * Single-use, and confined to one event loop.
+ * look restarted. Instead, each node is scanned, and the keys for which it is the primary are deleted as ordinary
+ * replicated writes. A second scan removes keys that remain only on replicas after an unconfirmed delete. The flush is
+ * not atomic. Single-use, and confined to one event loop.
  */
 final class ReplicatedFlush implements Replicator.Callback {
 
@@ -75,7 +75,7 @@ final class ReplicatedFlush implements Replicator.Callback {
                     : new RefusedException(
                             "NODEDOWN a node is down, and has not been failed over: nothing was deleted; see the router's log");
         }
-        command.session().awaitReplies();
+        command.session().pauseUntilReplied();
         scan();
     }
 
@@ -89,7 +89,7 @@ final class ReplicatedFlush implements Replicator.Callback {
         }
         if (problem != null) {
             command.pending()
-                    .error(Failure.Kind.UNKNOWN.code() + " some keys may be left (" + problem
+                    .completeWithError(Failure.Kind.UNKNOWN.code() + " some keys may be left (" + problem
                             + "): send the command again");
         } else if (nodes.isEmpty()) {
             command.reply("OK");

@@ -11,27 +11,36 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Keeps the wrapped form of each script loaded at the nodes of a replicated ring. Thread-safe. */
+/**
+ * Keeps the wrapped form of each script, which reports the keys that it writes, loaded on the nodes of a replicated
+ * topology. Thread-safe.
+ */
 public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPolicy {
 
-    /** All nodes lack the wrapped scripts when replication begins. */
+    /** Returns true if replication is being enabled, because no node has the wrapped scripts yet. */
     @Override
     public boolean needsFullLoad(RoutingTable previous) {
         return previous.membership() == null;
     }
 
-    /** A node misses loads while it is out of sync. */
+    /**
+     * Returns the nodes that are serving again, because they missed SCRIPT LOAD while out of sync. Returns all nodes if
+     * replication is being enabled.
+     */
     @Override
     public Set<Node> staleNodes(RoutingTable previous, RoutingTable current) {
         if (needsFullLoad(previous)) {
             return Set.copyOf(current.activeOrJoining());
         }
-        Set<Node> returned = new HashSet<>(current.serving());
-        previous.serving().forEach(returned::remove);
-        return returned;
+        Set<Node> rejoined = new HashSet<>(current.serving());
+        previous.serving().forEach(rejoined::remove);
+        return rejoined;
     }
 
-    /** Also registers the script for other routers. The load of the original script reports any error. */
+    /**
+     * Loads the wrapped script and registers it for other routers. Errors are ignored, because loading the original
+     * script reports them.
+     */
     @Override
     public CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
         ScriptCatalog.Wrapped wrapped = catalog.wrap(script);

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends clients' scripts in their {@linkplain ScriptWrapper wrapped form} under replication, so that the keys that they write
- * without declaring them are copied too. Used in one event loop.
+ * Sends clients' scripts in their {@linkplain ScriptWrapper wrapped form} under replication, so that writes to
+ * undeclared keys are also replicated. Confined to one event loop.
  */
 public final class ReplicatedScripts {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedScripts.class);
@@ -75,8 +75,11 @@ public final class ReplicatedScripts {
         });
     }
 
-    /** Holds a command while looking up scripts that it refers to and that another router may have loaded. */
-    void prepare(Command command, Membership membership) {
+    /**
+     * Looks up the command's unknown script SHAs on the nodes, where another router may have registered them. Throws
+     * {@link HeldException} to pause the command until the lookup completes.
+     */
+    void resolveScripts(Command command, Membership membership) {
         String name = command.spec().name();
         if (name.equals("fcall") && !warnedOfFunctions) {
             warnedOfFunctions = true;
@@ -116,7 +119,7 @@ public final class ReplicatedScripts {
                 .toList();
         CompletableFuture<?> unused = Futures.allOf(replies).whenComplete((done, error) -> {
             if (!found.isDone()) {
-                catalog.lookupFailed(sha, loop.nanoTime());
+                catalog.recordMiss(sha, loop.nanoTime());
                 found.complete(false);
             }
         });
@@ -164,12 +167,12 @@ public final class ReplicatedScripts {
         ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(request.frame().readableBytes() + script.length + 64);
         RespWriter out = new RespWriter(frame, RespWriter.RESP2)
                 .array(request.argumentCount() + 1)
-                .blob(request.argument(0))
-                .blob(script);
+                .bulkString(request.argument(0))
+                .bulkString(script);
         for (int i = 2; i < request.argumentCount(); i++) {
-            out.blob(request.argument(i));
+            out.bulkString(request.argument(i));
         }
-        out.blob(ScriptWrapper.lastArgument(replicaIsFull));
+        out.bulkString(ScriptWrapper.lastArgument(replicaIsFull));
         return new Rewritten(frame, clientSha);
     }
 
@@ -199,7 +202,7 @@ public final class ReplicatedScripts {
         String message = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
                 + " not replicated: let it return less, or raise -Xmx, and run clockwise audit --repair";
         warn(message);
-        return client.session().error(Failure.Kind.UNKNOWN.code() + " " + message);
+        return client.session().encodeError(Failure.Kind.UNKNOWN.code() + " " + message);
     }
 
     private void warn(String message) {
@@ -210,7 +213,7 @@ public final class ReplicatedScripts {
     }
 
     /** Returns the undeclared keys that belong to the node on which the script ran, and logs the others. */
-    List<byte[]> copyable(RoutingTable table, Node node, List<byte[]> written) {
+    List<byte[]> filterOwnedKeys(RoutingTable table, Node node, List<byte[]> written) {
         List<byte[]> keys = new ArrayList<>();
         for (byte[] key : written) {
             if (!ReservedKeys.contains(key)

@@ -63,15 +63,18 @@ final class ScriptCall extends RelayedCall {
         if (RedisProtocol.isError(reply)) {
             String error = ScriptWrapper.withSha(reply.toString(StandardCharsets.ISO_8859_1), clientSha);
             reply.release();
-            answerError(error);
+            replyWithError(error);
         } else {
             super.onReply(reply);
         }
         command.request().release();
     }
 
-    /** A syntax error may quote the wrapper, so the error of compiling the client's original script replaces it. */
-    private void answerError(String error) {
+    /**
+     * Sends an error to the client. A syntax error may quote the wrapper, so it is replaced with the error from
+     * compiling the original script.
+     */
+    private void replyWithError(String error) {
         Request request = command.request();
         if (!error.startsWith("-ERR Error compiling script")
                 || !request.hasArguments()
@@ -82,7 +85,7 @@ final class ScriptCall extends RelayedCall {
         CompletableFuture<?> unused = NodeClient.over(command.session().connection(node))
                 .execute("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
                 .whenComplete((sha, cause) -> command.pending()
-                        .error(
+                        .completeWithError(
                                 cause == null
                                         ? error.substring(1).strip()
                                         : NodeClient.CommandFailure.of(cause).error()));

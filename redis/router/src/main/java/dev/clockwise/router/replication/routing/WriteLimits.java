@@ -13,30 +13,36 @@ import dev.clockwise.wire.resp.Request;
 import java.util.Arrays;
 import java.util.List;
 
-/** Refuses writes that could not be replicated: those that make a key too large, or would fail at a full replica. Stateless. */
+/**
+ * Rejects writes that cannot be replicated, because they would make a key too large or would fail on a replica that is
+ * out of memory. Stateless.
+ */
 final class WriteLimits {
     private WriteLimits() {}
 
     static void check(Command command, List<byte[]> keys, Replicator replicator, Membership membership) {
         CommandSpec spec = command.spec();
         Request request = command.request();
-        if (!spec.mayGrow() || keys.isEmpty()) {
+        if (!spec.mayIncreaseMemory() || keys.isEmpty()) {
             return;
         }
-        LargeKeyGuard large = replicator.largeKeys();
-        for (int i = 1; request.frame().readableBytes() > large.limit() && i < request.argumentCount(); i++) {
-            large.checkValueSize(
-                    keys.get(spec.routingMode() == RoutingMode.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
+        LargeKeyGuard largeKeyGuard = replicator.largeKeys();
+        for (int i = 1;
+                request.frame().readableBytes() > largeKeyGuard.maxKeyBytes() && i < request.argumentCount();
+                i++) {
+            largeKeyGuard.checkValueSize(
+                    keys.get(spec.routingMode() == RoutingMode.SPLIT ? (i - 1) / spec.keyStep() : 0),
+                    request.length(i));
         }
-        growingKeys(spec, keys).forEach(large::checkCanGrow);
-        Holder full = replicator.fullReplica(membership, keys);
-        if (full != null) {
-            throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + full
+        growingKeys(spec, keys).forEach(largeKeyGuard::checkCanGrow);
+        Holder fullReplica = replicator.findFullReplica(membership, keys);
+        if (fullReplica != null) {
+            throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + fullReplica
                     + ", a replica of this key: nothing was sent; delete keys, or raise its maxmemory");
         }
     }
 
-    /** Returns the keys to which a command that may use memory adds. It only reads, shrinks or replaces the others. */
+    /** Returns the keys that a command may grow. The command only reads, shrinks or replaces its other keys. */
     private static List<byte[]> growingKeys(CommandSpec spec, List<byte[]> keys) {
         boolean targetIsSource = keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
         return switch (spec.name()) {

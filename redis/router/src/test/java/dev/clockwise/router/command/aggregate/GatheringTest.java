@@ -53,7 +53,7 @@ class GatheringTest {
         private final CountDownLatch replied = new CountDownLatch(1);
 
         @Override
-        public void reply(ByteBuf reply) {
+        public void writeReply(ByteBuf reply) {
             reply.release();
             replied.countDown();
         }
@@ -86,7 +86,7 @@ class GatheringTest {
         for (int i = 0; i < words.length; i++) {
             bytes[i] = words[i].getBytes(StandardCharsets.US_ASCII);
         }
-        return RequestReader.request(ByteBufAllocator.DEFAULT, bytes).frame();
+        return RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes).frame();
     }
 
     private static <T> T in(FleetLoop loop, Callable<T> action) throws Exception {
@@ -132,8 +132,9 @@ class GatheringTest {
                 FleetLoop loop = fleet.controlLoop();
 
                 Sink sink = new Sink();
-                ClientSession session =
-                        in(loop, () -> router.commands(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, sink));
+                ClientSession session = in(
+                        loop,
+                        () -> router.newCommandHandler(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
                 in(loop, () -> {
                     session.onData(request);

@@ -13,21 +13,21 @@ import java.util.function.BiFunction;
 
 /** The ring lookup structures that are benchmarked against each other. */
 @SuppressWarnings("ImmutableEnumChecker") // the factories are stateless
-public enum Structures {
+public enum StructureType {
     CLOCKWISE("Clockwise ring", (nodes, points) -> new ClockwiseRing(nodes)),
     TREE_MAP("`TreeMap`", Tree::new),
     BINARY_SEARCH("`Arrays.binarySearch`", BinarySearch::new),
     BRANCHLESS("branchless search", Branchless::new),
     EYTZINGER("Eytzinger", Eytzinger::new),
-    PREFIX_INDEX("prefix index and short scan, 2 buckets a point", PrefixIndex::new),
-    OWNER_TABLE_8("owner table and fallback, 8 buckets a point", (nodes, points) -> new OwnerTable(nodes, points, 8)),
+    PREFIX_INDEX("prefix index and short scan, 2 buckets per point", PrefixIndex::new),
+    OWNER_TABLE_8("owner table and fallback, 8 buckets per point", (nodes, points) -> new OwnerTable(nodes, points, 8)),
     OWNER_TABLE_32(
-            "owner table and fallback, 32 buckets a point", (nodes, points) -> new OwnerTable(nodes, points, 32));
+            "owner table and fallback, 32 buckets per point", (nodes, points) -> new OwnerTable(nodes, points, 32));
 
     private final String title;
     private final BiFunction<List<Node>, List<Point>, Structure> factory;
 
-    Structures(String title, BiFunction<List<Node>, List<Point>, Structure> factory) {
+    StructureType(String title, BiFunction<List<Node>, List<Point>, Structure> factory) {
         this.title = title;
         this.factory = factory;
     }
@@ -38,7 +38,7 @@ public enum Structures {
     }
 
     /** Builds the structure from the nodes and their sorted ring points. */
-    public Structure of(List<Node> nodes, List<Point> points) {
+    public Structure create(List<Node> nodes, List<Point> points) {
         return factory.apply(nodes, points);
     }
 
@@ -64,7 +64,7 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            Map.Entry<Long, Node> entry = tree.ceilingEntry(Points.signed(position));
+            Map.Entry<Long, Node> entry = tree.ceilingEntry(Points.flipSignBit(position));
             return (entry == null ? tree.firstEntry() : entry).getValue();
         }
     }
@@ -77,14 +77,14 @@ public enum Structures {
         /** The number of points, excluding the sentinel. */
         final int count;
 
-        Sorted(List<Node> nodes, List<Point> list) {
+        Sorted(List<Node> nodes, List<Point> sortedPoints) {
             this.nodes = nodes.toArray(new Node[0]);
-            count = list.size();
+            count = sortedPoints.size();
             points = new long[count + 1];
             owners = new char[count + 1];
             for (int i = 0; i < count; i++) {
-                points[i] = list.get(i).position();
-                owners[i] = (char) list.get(i).node();
+                points[i] = sortedPoints.get(i).position();
+                owners[i] = (char) sortedPoints.get(i).node();
             }
             points[count] = Long.MAX_VALUE;
             owners[count] = owners[0];
@@ -98,7 +98,7 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            int found = Arrays.binarySearch(points, Points.signed(position));
+            int found = Arrays.binarySearch(points, Points.flipSignBit(position));
             return nodes[owners[found >= 0 ? found : -found - 1]];
         }
     }
@@ -110,7 +110,7 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            long target = Points.signed(position);
+            long target = Points.flipSignBit(position);
             int first = 0;
             for (int length = points.length; length > 1; length -= length >>> 1) {
                 int half = length >>> 1;
@@ -153,7 +153,7 @@ public enum Structures {
 
         @Override
         public Node owner(long position) {
-            long target = Points.signed(position);
+            long target = Points.flipSignBit(position);
             int index = 1;
             while (index < tree.length) {
                 index = 2 * index + (tree[index] < target ? 1 : 0);
@@ -169,24 +169,24 @@ public enum Structures {
 
     private static final class PrefixIndex extends Sorted {
         /** The index of the first point in or after each bucket. */
-        private final int[] first;
+        private final int[] firstPointByBucket;
 
-        PrefixIndex(List<Node> nodes, List<Point> list) {
-            super(nodes, list);
-            first = new int[2 * count];
+        PrefixIndex(List<Node> nodes, List<Point> sortedPoints) {
+            super(nodes, sortedPoints);
+            firstPointByBucket = new int[2 * count];
             int point = 0;
-            for (int i = 0; i < first.length; i++) {
-                while (point < count && bucket(Points.signed(points[point]), first.length) < i) {
+            for (int i = 0; i < firstPointByBucket.length; i++) {
+                while (point < count && bucket(Points.flipSignBit(points[point]), firstPointByBucket.length) < i) {
                     point++;
                 }
-                first[i] = point;
+                firstPointByBucket[i] = point;
             }
         }
 
         @Override
         public Node owner(long position) {
-            long target = Points.signed(position);
-            int point = first[bucket(position, first.length)];
+            long target = Points.flipSignBit(position);
+            int point = firstPointByBucket[bucket(position, firstPointByBucket.length)];
             while (points[point] < target) {
                 point++;
             }
@@ -209,7 +209,7 @@ public enum Structures {
             table = new char[bucketsPerPoint * points.size()];
             int next = 0;
             for (Point point : points) {
-                int pointBucket = bucket(Points.signed(point.position()), table.length);
+                int pointBucket = bucket(Points.flipSignBit(point.position()), table.length);
                 Arrays.fill(table, Math.min(next, pointBucket), pointBucket, (char) point.node());
                 table[pointBucket] = MIXED;
                 next = pointBucket + 1;

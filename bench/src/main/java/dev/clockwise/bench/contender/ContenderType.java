@@ -4,7 +4,7 @@ import java.util.function.IntFunction;
 
 /** The benchmarked implementations. Each library's classes are loaded only when it is used. */
 @SuppressWarnings("ImmutableEnumChecker") // the factories are stateless
-public enum Contenders {
+public enum ContenderType {
     RING("Clockwise ring", ClockwiseContender::ring),
     SLOTS("Clockwise slots", ClockwiseContender::slots),
     SPYMEMCACHED("spymemcached ketama", SpymemcachedContender::new),
@@ -22,7 +22,7 @@ public enum Contenders {
     private final String title;
     private final IntFunction<Contender> factory;
 
-    Contenders(String title, IntFunction<Contender> factory) {
+    ContenderType(String title, IntFunction<Contender> factory) {
         this.title = title;
         this.factory = factory;
     }
@@ -33,7 +33,7 @@ public enum Contenders {
     }
 
     /** Creates an instance with the given number of nodes. */
-    public Contender of(int nodes) {
+    public Contender create(int nodes) {
         return factory.apply(nodes);
     }
 }

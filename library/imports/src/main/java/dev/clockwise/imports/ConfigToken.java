@@ -8,17 +8,17 @@ import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** An unquoted token of a configuration, with its source location. */
-record Word(String text, Place place) {
+/** A token of a configuration, with any quotes removed, and its source location. */
+record ConfigToken(String text, Place location) {
 
     private static final Pattern INTEGER = Pattern.compile("[0-9]{1,18}");
 
-    static Word of(Scalar scalar) {
-        return new Word(scalar.text(), scalar.place());
+    static ConfigToken of(Scalar scalar) {
+        return new ConfigToken(scalar.text(), scalar.place());
     }
 
-    /** Converts a YAML or JSON scalar to a word. The imported systems treat quoted and unquoted values alike. */
-    static Word of(Value value, String label) {
+    /** Converts a YAML or JSON scalar to a token. The imported systems treat quoted and unquoted values identically. */
+    static ConfigToken of(Value value, String label) {
         if (value instanceof Scalar scalar) {
             return of(scalar);
         }
@@ -34,7 +34,7 @@ record Word(String text, Place place) {
     }
 
     DocumentException error(String problem) {
-        return place.error(problem);
+        return location.error(problem);
     }
 
     /** Creates an error of the form "LABEL must be EXPECTED (was TEXT)". */
@@ -42,7 +42,7 @@ record Word(String text, Place place) {
         return error(label + " must be " + expected + " (was " + Formatting.quoted(text) + ")");
     }
 
-    /** Parses this word as an integer in the given inclusive range. */
+    /** Parses this token as an integer in the given inclusive range. */
     long integer(String label, long min, long max) {
         if (INTEGER.matcher(text).matches()) {
             long value = Long.parseLong(text);
@@ -62,13 +62,13 @@ record Word(String text, Place place) {
     }
 
     /** Returns the suffix from an index, with its location adjusted. */
-    Word substring(int start) {
+    ConfigToken substring(int start) {
         return substring(start, text.length());
     }
 
     /** Returns a substring, with its location adjusted. */
-    Word substring(int start, int end) {
-        int column = place.column() + text.codePointCount(0, start);
-        return new Word(text.substring(start, end), new Place(place.document(), place.line(), column));
+    ConfigToken substring(int start, int end) {
+        int column = location.column() + text.codePointCount(0, start);
+        return new ConfigToken(text.substring(start, end), new Place(location.document(), location.line(), column));
     }
 }
