@@ -81,6 +81,9 @@ class ClientCertificateTest {
                         run("move --yes -t " + name + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
+                assertThat(move.text())
+                        .contains(
+                                " --nodes-key " + KEY + " --reverse  # add the credentials and parameters of the URI");
                 assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
                 assertThat(talk.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }
@@ -111,6 +114,7 @@ class ClientCertificateTest {
                 assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
+                assertThat(move.text().lines()).contains("To undo: clockwise move" + trust + " --reverse");
                 assertThat(talk.call("GET k")).isEqualTo("$1\r\nv\r\n");
                 assertThat(run("audit" + trust).code()).isZero();
             }

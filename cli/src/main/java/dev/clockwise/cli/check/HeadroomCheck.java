@@ -48,7 +48,8 @@ final class HeadroomCheck implements Check {
                         + " of "
                         + Formatting.count(active.size()) + " node failures were simulated",
                 peakUtilization.toDouble(),
-                "100 %, given a current utilization of " + input.utilization().toPlainString() + " % (--utilization)",
+                "100 %, assuming a current utilization of "
+                        + input.utilization().toPlainString() + " % (--utilization)",
                 remedy(input, active, worst)));
     }
 

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.options.ClusterOptions;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
@@ -16,12 +17,10 @@ import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import dev.clockwise.router.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -29,12 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ClusterMove {
     /** The {@code move} options that also apply to Redis Cluster. */
     record Settings(
-            Throttle throttle,
-            UnaryOperator<NodeOptions> nodeOptions,
-            boolean allKeys,
-            boolean yes,
-            boolean force,
-            boolean json) {}
+            Throttle throttle, NodeTlsOptions tlsOptions, boolean allKeys, boolean yes, boolean force, boolean json) {}
 
     private final Terminal terminal;
     private final TopologyLocation location;
@@ -49,7 +43,7 @@ final class ClusterMove {
         this.settings = settings;
         recordFile = ClusterMoveRecord.file(location);
         progress = new MoveProgress(terminal, List.of());
-        output = new ClusterMoveOutput(terminal, location, settings.json(), progress);
+        output = new ClusterMoveOutput(terminal, location, settings.tlsOptions(), settings.json(), progress);
     }
 
     /** Runs the move and returns the exit code. */
@@ -65,7 +59,7 @@ final class ClusterMove {
         }
         WeightChange change = options.clusterChange();
         Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(recordFile);
-        return ClusterClient.withCluster(location.withSecrets(), settings.nodeOptions(), cluster -> {
+        return ClusterClient.withCluster(location.withSecrets(), settings.tlsOptions()::applyTo, cluster -> {
             lastMove.map(ClusterMoveRecord::goal)
                     .filter(goal -> options.isCancel()
                             || options.isReverse()
@@ -140,7 +134,7 @@ final class ClusterMove {
                         e);
             }
         }
-        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.nodeOptions())) {
+        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.tlsOptions()::applyTo)) {
             return run(mover, shouldRecord ? goal : null, shouldRecord, ClusterMover.Status.MOVED);
         }
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.move;
 
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.SlotRanges;
 import dev.clockwise.cli.terminal.Styled;
@@ -34,6 +35,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
 
     private final Terminal terminal;
     private final TopologyLocation location;
+    private final NodeTlsOptions tlsOptions;
     private final boolean json;
     private final MoveProgress progress;
 
@@ -44,9 +46,15 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     private Consumer<MoveReport> progressPublisher = report -> {};
     private long lastUpdateNanos;
 
-    ClusterMoveOutput(Terminal terminal, TopologyLocation location, boolean json, MoveProgress progress) {
+    ClusterMoveOutput(
+            Terminal terminal,
+            TopologyLocation location,
+            NodeTlsOptions tlsOptions,
+            boolean json,
+            MoveProgress progress) {
         this.terminal = terminal;
         this.location = location;
+        this.tlsOptions = tlsOptions;
         this.json = json;
         this.progress = progress;
         lastUpdateNanos = terminal.clock().getAsLong();
@@ -163,7 +171,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
                         " All nodes agree.");
             }
             if (reversible) {
-                terminal.println("To undo: " + MoveText.moveCommandLine(location, SlotGoal.REVERSE));
+                terminal.println("To undo: " + MoveText.moveCommandLine(location, tlsOptions, SlotGoal.REVERSE));
             }
         });
     }

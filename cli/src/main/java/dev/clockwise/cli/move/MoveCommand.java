@@ -152,7 +152,7 @@ public final class MoveCommand implements Callable<Integer> {
         TopologyLocation location = targetOptions.resolveStore(terminal);
         if (location.isCluster()) {
             ClusterMove.Settings settings =
-                    new ClusterMove.Settings(options.throttle(), tlsOptions::applyTo, allKeys, yes, force, json);
+                    new ClusterMove.Settings(options.throttle(), tlsOptions, allKeys, yes, force, json);
             return new ClusterMove(terminal, location, settings).run(targetOptions, spec);
         }
         location.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
@@ -343,8 +343,9 @@ public final class MoveCommand implements Callable<Integer> {
             }
             jsonReport.add(outcome);
             printJson(location, outcome.status().name().toLowerCase(Locale.ROOT));
-            printText(() -> text.printOutcome(outcome, targetOptions.hasExplicitStore() ? location : null, before));
-            text.printProblem(outcome, location);
+            printText(() ->
+                    text.printOutcome(outcome, targetOptions.hasExplicitStore() ? location : null, tlsOptions, before));
+            text.printProblem(outcome, location, tlsOptions);
             if (outcome.originalsKept()) {
                 return ExitCodes.PROBLEM_FOUND;
             }

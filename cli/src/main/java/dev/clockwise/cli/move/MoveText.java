@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.ChangePlan;
@@ -146,7 +147,8 @@ final class MoveText {
     }
 
     /** Prints the outcome. {@code location} is null if the command line did not specify the topology store. */
-    void printOutcome(MoveOutcome outcome, @Nullable TopologyLocation location, Revision before) {
+    void printOutcome(
+            MoveOutcome outcome, @Nullable TopologyLocation location, NodeTlsOptions tlsOptions, Revision before) {
         if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
             return;
         }
@@ -184,6 +186,7 @@ final class MoveText {
                 terminal.println("To undo: "
                         + moveCommandLine(
                                 location,
+                                tlsOptions,
                                 replicated && copies == 1
                                         ? "--reverse --replicas " + before.storedReplicas()
                                         : "--reverse"));
@@ -194,7 +197,7 @@ final class MoveText {
     }
 
     /** Prints any problem to standard error, so that it also appears with {@code --json}. */
-    void printProblem(MoveOutcome outcome, TopologyLocation location) {
+    void printProblem(MoveOutcome outcome, TopologyLocation location, NodeTlsOptions tlsOptions) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
             terminal.warn(
@@ -205,14 +208,18 @@ final class MoveText {
                 case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn("warning: " + outcome.problem() + "; to delete the leftover keys, run "
-                            + moveCommandLine(location, remedy));
+                            + moveCommandLine(location, tlsOptions, remedy));
             }
         }
     }
 
-    static String moveCommandLine(@Nullable TopologyLocation location, String option) {
-        return "clockwise move " + (location == null ? "" : "-t " + Formatting.shellQuote(location.toString()) + " ")
-                + option;
+    /** Returns a {@code clockwise move} command line that connects like the current one, but reveals no secrets. */
+    static String moveCommandLine(@Nullable TopologyLocation location, NodeTlsOptions tlsOptions, String option) {
+        return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toString()))
+                + tlsOptions.toArguments() + " " + option
+                + (location != null && location.isRedacted()
+                        ? "  # add the credentials and parameters of the URI"
+                        : "");
     }
 
     /** Formats a duration, such as {@code 12 ms}, {@code 2.5 s} or {@code 4 min}. */

@@ -4,6 +4,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.NodeTlsContexts;
 import dev.clockwise.server.document.PemFiles;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -44,5 +45,16 @@ public final class NodeTlsOptions {
         } catch (IOException e) {
             throw new CliException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Formats the specified options as command-line arguments, each with a leading space. */
+    public String toArguments() {
+        return toArgument("--nodes-ca", caFile)
+                + toArgument("--nodes-certificate", certificate)
+                + toArgument("--nodes-key", key);
+    }
+
+    private static String toArgument(String name, @Nullable Path file) {
+        return file == null ? "" : " " + name + " " + Formatting.shellQuote(file.toString());
     }
 }

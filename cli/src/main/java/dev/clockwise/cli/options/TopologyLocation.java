@@ -131,6 +131,11 @@ public final class TopologyLocation {
         return revision.withTopology(Topology.of(topology.rule(), nodes).withEpoch(topology.epoch()));
     }
 
+    /** Returns whether {@link #toString()} omits credentials or query parameters. */
+    public boolean isRedacted() {
+        return file() == null && (text.contains("@") || text.contains("?"));
+    }
+
     /** Removes the credentials and query parameters from a URL argument. */
     public static String withoutSecrets(String argument) {
         int colon = argument.indexOf(":/"); // also match a mistyped URL with a single slash

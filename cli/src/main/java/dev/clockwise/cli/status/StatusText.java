@@ -100,8 +100,9 @@ final class StatusText {
         if (!text(headline, "command").isEmpty()) {
             terminal.println("next: " + text(headline, "command"));
             if (text(headline, "command").matches(".* -t \\S*://.*")) {
-                terminal.println("      Add any credentials or options to the topology URL, or run this on the"
-                        + " router's machine without -t.");
+                terminal.println(
+                        "      Add any credentials and TLS options, such as --nodes-ca. On the router's machine,"
+                                + " you can omit -t.");
             }
         }
     }

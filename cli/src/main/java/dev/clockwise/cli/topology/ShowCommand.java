@@ -39,7 +39,7 @@ final class ShowCommand extends StoreCommand {
             Revision draft = current.revision().then(current.revision().topology());
             OutputFiles.writeTopology(store.files(), "--save", save, draft);
             terminal.printErr("wrote a draft of version " + draft.version() + " to " + save
-                    + ": edit it, then use clockwise topology apply");
+                    + "; to publish it, use clockwise move (migrates keys) or clockwise topology apply (does not)");
         }
         return ExitCodes.OK;
     }

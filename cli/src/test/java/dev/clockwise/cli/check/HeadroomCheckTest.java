@@ -28,7 +28,7 @@ class HeadroomCheckTest {
         assertThat(finding.description())
                 .startsWith("if \"a\" fails, node \"")
                 .endsWith("; 4 of 4 node failures were simulated");
-        assertThat(finding.limit()).isEqualTo("100 %, given a current utilization of 80 % (--utilization)");
+        assertThat(finding.limit()).isEqualTo("100 %, assuming a current utilization of 80 % (--utilization)");
     }
 
     private static double fullest(CheckInput input, String lost, double used) {

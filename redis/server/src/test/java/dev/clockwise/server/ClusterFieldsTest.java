@@ -213,6 +213,7 @@ class ClusterFieldsTest {
                 assertRefused(site, 2, "127.0.0.2");
                 assertRefused(site, 3, "unable to find valid certification path");
                 assertRefused(site, 4, "unable to find valid certification path");
+                assertRefused(site, 4, "set nodes.tls.ca");
             }
         }
     }
@@ -222,7 +223,7 @@ class ClusterFieldsTest {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(talk.call("GET k"))
                             .startsWith("-NODEDOWN node \"a\" ")
-                            .contains("TLS with it failed", why));
+                            .contains("TLS connection failed", why));
         }
     }
 

@@ -249,16 +249,19 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     static DisconnectReason tlsFailure(@Nullable Throwable cause) {
         String reason = describe(cause);
-        boolean clientCertificateRejected =
-                reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*");
-        return DisconnectReason.of("TLS with it failed: " + reason
-                + (clientCertificateRejected
-                        ? "; it requires a trusted client certificate: set nodes.tls.certificate or"
-                                + " --nodes-certificate"
-                        : reason.startsWith("No subject alternative")
-                                ? "; if the cluster's certificate has only the host name in cluster://,"
-                                        + " add verify=seed"
-                                : ""));
+        return DisconnectReason.of("TLS connection failed: " + reason + tlsRemedy(reason));
+    }
+
+    private static String tlsRemedy(String reason) {
+        if (reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*")) {
+            return "; the server requires a trusted client certificate: set nodes.tls.certificate or --nodes-certificate";
+        }
+        if (reason.contains("PKIX path building failed")) {
+            return "; to trust the server's CA, set nodes.tls.ca or --nodes-ca";
+        }
+        return reason.startsWith("No subject alternative")
+                ? "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
+                : "";
     }
 
     /** Returns a one-line description of an exception. */

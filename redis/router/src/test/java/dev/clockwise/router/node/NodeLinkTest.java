@@ -57,8 +57,9 @@ class NodeLinkTest {
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(losses.why)
-                    .containsExactly("TLS with it failed: Received fatal alert: certificate_required; it requires a"
-                            + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate");
+                    .containsExactly(
+                            "TLS connection failed: Received fatal alert: certificate_required; the server requires a"
+                                    + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate");
             channel.finishAndReleaseAll();
             assertThat(losses.why).hasSize(1);
         }
