@@ -10,7 +10,7 @@
 
   <artifactId>clockwise-cli</artifactId>
   <name>Clockwise cli</name>
-  <description>The command clockwise.</description>
+  <description>The clockwise command-line tool.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -11,7 +11,7 @@
   <artifactId>clockwise</artifactId>
   <packaging>pom</packaging>
   <name>Clockwise archive</name>
-  <description>The command, its manual and its examples.</description>
+  <description>The release archive: the command-line tool, the manual and the examples.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
 
   <name>Clockwise BOM</name>
-  <description>The versions of the library jars.</description>
+  <description>Bill of materials for the Clockwise libraries.</description>
 
   <licenses>
     <license>

@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-dialects</artifactId>
   <name>Clockwise dialects</name>
-  <description>How other systems place keys, why two of them disagree, and how to leave them.</description>
+  <description>The placement rules of other systems, with tools to compare and migrate from them.</description>
 
   <properties>
     <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->

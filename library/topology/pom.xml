@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-topology</artifactId>
   <name>Clockwise topology</name>
-  <description>The topology document, and the stores that agree on it.</description>
+  <description>The topology document and its stores: files, ZooKeeper and etcd.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-inspect</artifactId>
   <name>Clockwise inspect</name>
-  <description>Asks nodes what they hold, and which routers are connected.</description>
+  <description>Queries Redis nodes for their keys and connected routers.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

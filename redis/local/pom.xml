@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-local</artifactId>
   <name>Clockwise local</name>
-  <description>Real Redis servers on this machine, for demos and tests. They end with the JVM that started them.</description>
+  <description>Real Redis servers on this machine, for demos and tests. They stop with the JVM that started them.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-mover</artifactId>
   <name>Clockwise mover</name>
-  <description>Moves keys under traffic, and finds those that lie where their owner is not.</description>
+  <description>Online resharding, and audits for stray keys.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

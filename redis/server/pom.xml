@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-server</artifactId>
   <name>Clockwise server</name>
-  <description>Listeners in front of the router, and what operators ask of it.</description>
+  <description>The router's client listeners, admin API and web UI.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-wire</artifactId>
   <name>Clockwise wire</name>
-  <description>What servers and their clients say to each other: RESP, and the commands of Redis.</description>
+  <description>The Redis protocol (RESP) and command table.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>clockwise-testkit</artifactId>
   <name>Clockwise testkit</name>
-  <description>What the tests of every module share: seeded properties, real peers and faults on the way to them.</description>
+  <description>Shared test utilities: seeded property tests, real servers and fault injection.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
