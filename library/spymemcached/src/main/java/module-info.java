@@ -1,5 +1,5 @@
-/** A spymemcached client that follows a topology. */
-@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // that library has no module descriptor
+/** A spymemcached client that routes keys by a Clockwise topology and applies topology changes while running. */
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // spymemcached has no module descriptor
 module dev.clockwise.spymemcached {
     requires transitive dev.clockwise.topology;
     requires transitive spymemcached;

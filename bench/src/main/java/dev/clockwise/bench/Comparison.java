@@ -160,9 +160,9 @@ public final class Comparison {
             cells.add(timingCell(JOIN, NANOS_PER_MICRO, contender, nodes));
             cells.add(timingCell(LEAVE, NANOS_PER_MICRO, contender, nodes));
             addQualityCells(cells, Quality.measure(contender, nodes, keys));
-            table.add(cells);
+            table.addRow(cells);
             if (results.find(LIST_BY_STRING, contender, true, nodes).isPresent()) {
-                table.add(precomputedListsRow(contender, nodes));
+                table.addRow(precomputedListsRow(contender, nodes));
             }
         }
         System.out.println();
@@ -240,7 +240,7 @@ public final class Comparison {
                 cells.add(structureCell(STRUCTURE_LOOKUP, points, structure) + " / "
                         + structureCell(STRUCTURE_LATENCY, points, structure));
             }
-            table.add(cells);
+            table.addRow(cells);
         }
         System.out.println();
         System.out.print(table);

@@ -12,9 +12,10 @@ final class MarkdownTable {
         rows.add(List.copyOf(headings));
     }
 
-    void add(List<String> cells) {
+    void addRow(List<String> cells) {
         if (cells.size() != rows.get(0).size()) {
-            throw new IllegalArgumentException("a row needs " + rows.get(0).size() + " cells (was " + cells + ")");
+            throw new IllegalArgumentException(
+                    "expected a row of " + rows.get(0).size() + " cells but got " + cells);
         }
         rows.add(List.copyOf(cells));
     }

@@ -32,14 +32,15 @@ public final class PlannedEvenness {
     private static final int COPIES = 3;
 
     /**
-     * Maximum number of nodes to add one at a time. A larger ring starts with its other nodes planned in a single step.
+     * Maximum number of nodes to add one at a time. For a larger ring, the excess nodes are added first, in a single
+     * step.
      */
     private static final int MAX_INCREMENTAL_NODES = 100;
 
     private static final Share TOLERANCE = Share.of(2, 100);
     private static final Share ONE = Share.of(1, 1);
 
-    private final int nodes;
+    private final int targetNodeCount;
     private final int changeCount;
     private final Series maxOverMean = new Series();
     private final Series tokensPerNode = new Series();
@@ -48,8 +49,8 @@ public final class PlannedEvenness {
     private final Series movedOverMinimum = new Series();
     private final Series planMillis = new Series();
 
-    private PlannedEvenness(int nodes, int changeCount) {
-        this.nodes = nodes;
+    private PlannedEvenness(int targetNodeCount, int changeCount) {
+        this.targetNodeCount = targetNodeCount;
         this.changeCount = changeCount;
     }
 
@@ -80,7 +81,7 @@ public final class PlannedEvenness {
     }
 
     private Topology grow(int seed) {
-        int initialCount = Math.max(0, nodes - MAX_INCREMENTAL_NODES);
+        int initialCount = Math.max(0, targetNodeCount - MAX_INCREMENTAL_NODES);
         Topology topology = Topology.of(RingRule.TOKENS, List.of());
         if (initialCount > 0) {
             List<Node> initialNodes = IntStream.range(0, initialCount)
@@ -88,7 +89,7 @@ public final class PlannedEvenness {
                     .toList();
             topology = planAndMeasure(topology, Topology.of(RingRule.TOKENS, initialNodes));
         }
-        for (int i = initialCount; i < nodes; i++) {
+        for (int i = initialCount; i < targetNodeCount; i++) {
             topology = planAndMeasure(topology, topology.plus(Node.of("s" + seed + "-n" + i)));
         }
         return topology;
@@ -99,7 +100,7 @@ public final class PlannedEvenness {
         Topology topology = start;
         for (int change = 0; change < changeCount; change++) {
             Topology target = topology;
-            int batchSize = random.nextInt(8) == 0 ? 1 + random.nextInt(Math.max(2, nodes / 20)) : 1;
+            int batchSize = random.nextInt(8) == 0 ? 1 + random.nextInt(Math.max(2, targetNodeCount / 20)) : 1;
             for (int i = 0; i < batchSize; i++) {
                 target = applyRandomChange(target, random, "s" + seed + "-c" + change + "-" + i);
             }
@@ -108,9 +109,9 @@ public final class PlannedEvenness {
     }
 
     private Topology applyRandomChange(Topology topology, SplittableRandom random, String newNodeId) {
-        int changeType = topology.nodes().size() <= nodes - nodes / 5
+        int changeType = topology.nodes().size() <= targetNodeCount - targetNodeCount / 5
                 ? 0
-                : topology.nodes().size() >= nodes + nodes / 5 ? 1 : random.nextInt(4);
+                : topology.nodes().size() >= targetNodeCount + targetNodeCount / 5 ? 1 : random.nextInt(4);
         Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
         int weight = 1 + random.nextInt(4);
         return switch (changeType) {

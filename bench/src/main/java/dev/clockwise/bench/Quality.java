@@ -38,12 +38,12 @@ record Quality(
         OptionalDouble exact = before.exactMaxOverMean();
         Contender after = before.addNode();
         int moved = 0;
-        int needlessMovement = 0;
+        int movedBetweenExistingNodes = 0;
         for (int i = 0; i < keys.length; i++) {
             Object owner = after.owner(keys[i]);
             if (owner != owners[i]) {
                 moved++;
-                needlessMovement += counts.containsKey(owner) ? 1 : 0;
+                movedBetweenExistingNodes += counts.containsKey(owner) ? 1 : 0;
             }
         }
         int maxCount =
@@ -52,7 +52,7 @@ record Quality(
                 (double) maxCount * nodes / keys.length,
                 exact,
                 (double) moved * (nodes + 1) / keys.length,
-                (double) needlessMovement / keys.length,
+                (double) movedBetweenExistingNodes / keys.length,
                 memoryBytes,
                 points);
     }

@@ -207,9 +207,9 @@ public final class Clockwise implements Runnable {
         }
         String line =
                 withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
-        String help =
+        String helpHint =
                 thrown instanceof ParameterException ? suggestion(thrown) + " (see " + commandName + " --help)" : "";
-        terminal.printErr(commandName + ": " + line + help);
+        terminal.printErr(commandName + ": " + line + helpHint);
         return ExitCodes.ERROR;
     }
 

@@ -18,7 +18,7 @@ final class RemovedArguments {
             "clockwise dialects --markdown",
             "read docs/reference/dialects.md, or use --json",
             "clockwise plan --svg",
-            "use --html FILE and click Save picture on that page");
+            "use --html FILE, open the file in a browser and click \"Save picture\"");
 
     private RemovedArguments() {}
 

@@ -26,7 +26,7 @@ class AdoptProofTest {
             twemproxy-modula     | { id: "a:1", weight: 3 }, { id: "b:1", weight: 4 }              | exact
             redis-cluster-create | { id: a, order: 0 }, { id: b, order: 1 }, { id: c, order: 2 }   | exact
             twemproxy-ketama     | { id: "a:1", weight: 3 }, { id: "b:1", weight: 4 }              | exact
-            guava                | { id: a, order: 1 }, { id: b, order: 0 }                        | 100,000 keys counted
+            guava                | { id: a, order: 1 }, { id: b, order: 0 }                        | 100,000 keys checked
             """)
     void reportsTheVerificationMethod(String dialect, String nodes, String proof) throws IOException {
         Path file = Files.writeString(

@@ -98,7 +98,7 @@ class AuditCommandTest {
         assertThat(oldValues(served())).isZero();
         assertThat(oldValues(run("plan", "--remove c --json").json())).isEqualTo(3200);
         assertThat(run("plan", "--remove c").err())
-                .contains("keep them, because they are the only copies", "audit --remove");
+                .contains("do not delete the values, because they are the only copies", "audit --remove");
         assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
 
         assertThat(apply("--remove c").err()).contains("warning: node \"a\" already stores", "node \"b\"");
@@ -167,7 +167,7 @@ class AuditCommandTest {
         assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
         try (TestClient silent = servers.get(0).connect()) {
             silent.call("CLIENT SETNAME " + NodeOptions.of("library").name());
-            assertThat(run("audit", "--remove --yes").err()).contains("does not report what it serves");
+            assertThat(run("audit", "--remove --yes").err()).contains("does not report its topology");
             assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
         }
     }

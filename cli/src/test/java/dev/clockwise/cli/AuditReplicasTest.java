@@ -70,10 +70,10 @@ class AuditReplicasTest {
                         "1 stray key",
                         "5 keys differ",
                         "k1 is missing",
-                        "k2 has another value",
+                        "k2 has a different value",
                         "k3 has an expiry only",
                         "k4 exists only",
-                        "big has another value",
+                        "big has a different value",
                         "--repair");
         assertThat(site.run(2, "audit --repair --yes").err()).contains("no router is connected", "--trust-file");
         CommandRun run = site.run(0, "audit --repair --remove --yes --trust-file --json");

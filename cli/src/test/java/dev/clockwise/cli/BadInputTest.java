@@ -38,7 +38,7 @@ class BadInputTest {
                     owner --nodes a -n x k              | clockwise owner: -n must be a whole number from 1 to 64 (was "x"): for example 3
                     owner --nodes a --points 0 k        | clockwise owner: --points must be a whole number from 1 to 268435456 (was "0"): for example 160
                     owner --nodes a --points 1e9 k      | clockwise owner: --points must be a whole number from 1 to 268435456 (was "1e9"): for example 160
-                    owner -t f --points 5 k             | clockwise owner: --points requires --nodes: in a topology file, set points under placement
+                    owner -t f --points 5 k             | clockwise owner: --points requires --nodes: in a topology file, set the \"placement.points\" field
                     owner --nodes a --at 12x            | clockwise owner: a position must be a decimal or 0x hexadecimal integer from 0 to 2^128 - 1 (was "12x"): use a number such as 42 or 0x2a
                     owner --nodes a --at 18446744073709551616 | clockwise owner: position must be less than the hash space size 2^64 (was 18446744073709551616): take it modulo that size
                     owner --nodes a --at                | clockwise owner: --at requires positions as arguments, such as --at 0x10 99
@@ -246,8 +246,8 @@ class BadInputTest {
         assertThat(CommandRun.of("plan", "-t", file.toString(), "--add", "b").err())
                 .isEqualTo("clockwise plan: the topology has reached the maximum epoch, 9223372036854775807, and"
                         + " cannot be changed: stop all routers, set a lower epoch and version in " + file
-                        + ", send DEL clockwise:fence to each server, delete the routers' local copies of a store,"
-                        + " and start them again\n");
+                        + ", send DEL clockwise:fence to each server, delete the routers' local copies of the"
+                        + " topology, and restart the routers\n");
     }
 
     @Test

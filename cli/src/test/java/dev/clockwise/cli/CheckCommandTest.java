@@ -244,7 +244,7 @@ class CheckCommandTest {
         Files.writeString(log, "{a}1\n{a}2\n{b}3\n");
         CommandRun run =
                 CommandRun.of("check", "-t", ExampleFiles.path("redis-cluster.yaml"), "--keys", log.toString());
-        assertThat(run.lines()).contains("Keys: 3 accesses of about 3 distinct keys, with 2 distinct hashed parts");
+        assertThat(run.lines()).contains("Keys: 3 accesses to about 3 distinct keys, which form 2 groups by hash tag");
     }
 
     /** Every finding is in the table of the document, in the order of the code, with its meaning. */
@@ -273,7 +273,8 @@ class CheckCommandTest {
         }
         CommandRun ketama =
                 CommandRun.of("check", "--nodes", "10.0.0.1:80,10.0.0.2:80", "--placement", "libmemcached-ketama");
-        assertThat(ketama.text()).contains("and set server to the currently hashed string so that no keys move");
+        assertThat(ketama.text())
+                .contains("and set each node's \"server\" field to the currently hashed string so that no keys move");
     }
 
     @Test

@@ -104,7 +104,8 @@ class ClientCertificateTest {
                         assertThat(talk.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
             }
             String trust = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
-            assertThat(run("audit" + trust).err()).contains("must be used together (was only --nodes-certificate)");
+            assertThat(run("audit" + trust).err())
+                    .contains("must be used together, but only --nodes-certificate was given");
             assertThat(run("audit" + trust + " --nodes-key " + FILES.resolve("other.key"))
                             .err())
                     .contains("the private key does not match the certificate");

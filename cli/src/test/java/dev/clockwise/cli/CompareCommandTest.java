@@ -317,7 +317,7 @@ class CompareCommandTest {
         assertThat(ring.get("placement").asString()).isEqualTo("ring of 160 points");
         assertThat(ring.get("reason").asString()).startsWith("a ring may have at most 1048576 points");
         assertThat(CommandRun.of("compare", "-t", heavy.toString()).text())
-                .contains("CANNOT SERVE THIS TOPOLOGY\n  ring of 160 points  a ring may have at most 1048576 points");
+                .contains("NOT COMPARED\n  ring of 160 points  a ring may have at most 1048576 points");
     }
 
     @Test

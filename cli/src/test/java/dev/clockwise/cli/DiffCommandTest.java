@@ -124,7 +124,7 @@ class DiffCommandTest {
                 .contains(
                         "matched by address: c10 is 10.0.0.10:11211, c11 is 10.0.0.11:11211,"
                                 + " c12 is 10.0.0.12:11211 and 9 more",
-                        "note: server is not set for c1 and 11 other nodes on the left, so uhashring"
+                        "note: \"server\" is not set for c1 and 11 other nodes on the left, so uhashring"
                                 + " hashes the id c1, not the address 10.0.0.1:11211",
                         "                with these changed, both sides are identical (exact)")
                 .anyMatch(line -> line.startsWith("cause           server: c1 has none, so its id is hashed"))
@@ -146,7 +146,7 @@ class DiffCommandTest {
                 .contains(
                         "cause           spelling: labels such as 10.0.0.10:11211-0 ({socket:bare}-{i}) on the left,"
                                 + " labels such as 10.0.0.10-0 ({server:short}-{i}) on the right",
-                        "                on the left set format: LIBMEMCACHED");
+                        "                on the left, set format: LIBMEMCACHED");
         assertThat(CommandRun.of("diff", "--json", left, right)
                         .json()
                         .get("diagnosis")

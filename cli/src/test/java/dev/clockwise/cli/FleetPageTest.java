@@ -311,7 +311,7 @@ class FleetPageTest extends InBrowser {
                 serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")),
                 "<img src onerror>\u202esecret");
         open("");
-        await(".state h1", "A hot key is ");
+        await(".state h1", "A hot key causes ");
         assertThat(text(".hot")).contains("use the near cache", shown ? "<img src onerror>\\u202esecret" : "hidden (");
         assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())")
                         .asString()

@@ -52,12 +52,12 @@ class ImportCommandTest {
                         """);
         assertThat(run.err().lines())
                 .containsExactly(
-                        EXAMPLE + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
-                                + " twemproxy redistributes its keys to the others; for a cache, see policy:"
-                                + " reroute in docs/reference/configuration.md",
-                        EXAMPLE + ":2: note: left out, with no known effect on key placement: listen (line 3),"
-                                + " redis (line 11), server_failure_limit (line 9), server_retry_timeout (line 8),"
-                                + " timeout (line 10)");
+                        EXAMPLE + ":7: warning: \"auto_eject_hosts: true\" was ignored: while a server is ejected,"
+                                + " twemproxy redistributes its keys to the others; for a cache, see \"policy:"
+                                + " reroute\" in docs/reference/configuration.md",
+                        EXAMPLE + ":2: note: ignored settings with no known effect on key placement: listen (line"
+                                + " 3), redis (line 11), server_failure_limit (line 9), server_retry_timeout (line"
+                                + " 8), timeout (line 10)");
         assertThat(run.code()).isEqualTo(1);
     }
 
@@ -145,8 +145,9 @@ class ImportCommandTest {
             CommandRun run = CommandRun.of("import", file);
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.err())
-                    .isEqualTo("clockwise import: " + file + ":1:1: upstream must have one name (had 0): write it as in"
-                            + " upstream backend { … }\n");
+                    .isEqualTo(
+                            "clockwise import: " + file
+                                    + ":1:1: \"upstream\" must have exactly one name (had 0), as in \"upstream backend { … }\"\n");
         }
     }
 
@@ -240,14 +241,15 @@ class ImportCommandTest {
         assertThat(run.code()).isZero();
         assertThat(run.text()).contains("twemproxy-ketama");
         assertThat(run.err())
-                .isEqualTo(file + ":4: note: pool b was skipped: distribution: random picks a random server for each"
-                        + " request, so keys have no fixed owner\n" + file + MEMCACHED);
+                .isEqualTo(
+                        file + ":4: note: pool b was skipped: \"distribution: random\" picks a random server for each"
+                                + " request, so keys have no fixed owner\n" + file + MEMCACHED);
         CommandRun random = CommandRun.of("import", file, "--pool", "b");
         assertThat(random.code()).isEqualTo(2);
         assertThat(random.err())
                 .isEqualTo("clockwise import: " + file
-                        + ":5:17: pool \"b\" has no topology: distribution: random picks a random server"
-                        + " for each request, so keys have no fixed owner\n");
+                        + ":5:17: cannot import pool \"b\": \"distribution: random\" picks a random server for"
+                        + " each request, so keys have no fixed owner\n");
         assertThat(random.text()).isEmpty();
     }
 
@@ -274,7 +276,7 @@ class ImportCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     import F                          | F has 2 pools (sessions, pages): select one with --pool NAME, or import all with --all --out DIR
-                    import F --pool x                 | F: has no pool "x": it has sessions, pages
+                    import F --pool x                 | F: has no pool "x" (available pools: sessions, pages)
                     import F --all                    | --all writes one file per pool: specify a directory with --out DIR
                     import F --all --pool pages       | --all and --pool are mutually exclusive
                     import F --format yaml            | --format must be one of redis-nodes, cassandra-ring, nginx, haproxy, mcrouter, envoy, twemproxy (was "yaml")
@@ -313,7 +315,7 @@ class ImportCommandTest {
         assertThat(CommandRun.of("import", garbage).err())
                 .isEqualTo(
                         "clockwise import: " + garbage
-                                + ":1:1: a document must be plain text (was U+0001): remove it, or write it as \\u0001 in double quotes\n");
+                                + ":1:1: a document must be plain text, but contains the character U+0001: remove it, or write it as \\u0001 in double quotes\n");
         String text = file("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
                 .startsWith("clockwise import: " + text

@@ -293,7 +293,7 @@ class MoveCommandTest {
             }
         };
         try (TopologySource source = TopologySource.open(file);
-                Mover mover = Mover.open(source, MoveOptions.of("move").withProgress(meddling))) {
+                Mover mover = Mover.open(source, MoveOptions.of("move").withListener(meddling))) {
             mover.move(source.current().topology(), TopologyDocument.read(draft));
         }
         assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deleting keys"));

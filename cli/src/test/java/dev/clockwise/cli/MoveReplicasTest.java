@@ -93,7 +93,7 @@ class MoveReplicasTest {
                             DocumentFormat.YAML));
             String move = "move --yes " + site.file + " " + next;
 
-            assertThat(CommandRun.expecting(2, move).err()).contains("add --replicas 2 to keep that");
+            assertThat(CommandRun.expecting(2, move).err()).contains("add --replicas 2 to keep the replication factor");
             CommandRun.expecting(0, move + " --replicas 2");
 
             site.assertCopies(2);
@@ -148,7 +148,7 @@ class MoveReplicasTest {
         };
         try (TopologySource source = TopologySource.open(site.file);
                 Mover mover = Mover.open(
-                        source, MoveOptions.of("clockwise move " + change).withProgress(dying))) {
+                        source, MoveOptions.of("clockwise move " + change).withListener(dying))) {
             Topology before = source.current().topology();
             assertThatThrownBy(() -> mover.replicate(before, after.apply(before)))
                     .hasMessage("killed");

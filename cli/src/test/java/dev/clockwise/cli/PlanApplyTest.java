@@ -182,9 +182,9 @@ class PlanApplyTest {
                         .replace("@", folder.toString());
         String told = """
                 applied: @/t.yaml is now at version 5
-                wrote 1 cold key to @/cold
+                wrote 1 moved key to @/cold
                 wrote the page to @/page
-                wrote the topology of version 5 to @/next
+                wrote topology version 5 to @/next
                 """.replace("@", folder.toString());
         file(TWO);
         assertThat(apply(options).text()).endsWith(told);

@@ -145,7 +145,7 @@ class PlanCommandTest {
         assertThat(run.text())
                 .contains("ideal 20.0 %, this 21.5 %, modulo 79.7 %")
                 .contains("21,486 of 100,000 keys (counted)")
-                .contains("Cold after the change: user:");
+                .contains("Keys that move: user:");
         assertThat(run.code()).isZero();
     }
 
@@ -315,7 +315,7 @@ class PlanCommandTest {
         ordered.addAll(List.of("--cold", cold.toString()));
         CommandRun one = CommandRun.of(ordered.toArray(String[]::new));
         CommandRun many = CommandRun.of(plan.toArray(String[]::new));
-        assertThat(one.text()).isEqualTo(many.text() + "wrote 64,313 cold keys to " + cold + "\n");
+        assertThat(one.text()).isEqualTo(many.text() + "wrote 64,313 moved keys to " + cold + "\n");
         List<String> moved = Files.readAllLines(cold);
         assertThat(moved)
                 .isSortedAccordingTo(Comparator.comparingInt(
@@ -475,8 +475,10 @@ class PlanCommandTest {
                 .startsWith(
                         sessions + " (epoch 1, 3 nodes) → after the change (epoch 2, 3 nodes)",
                         "  the topology: rule twemproxy-ketama → rendezvous",
-                        "  note: removed the name field from 3 nodes, because rendezvous does not use it",
-                        "  note: removed the order field from 3 nodes, because rendezvous does not use it",
+                        "  note: removed the \"name\" field from 3 nodes, because the rendezvous"
+                                + " placement does not use it",
+                        "  note: removed the \"order\" field from 3 nodes, because the rendezvous"
+                                + " placement does not use it",
                         "",
                         "62.7 % of keys move (expected)",
                         "")
@@ -514,13 +516,14 @@ class PlanCommandTest {
                 .contains(
                         "  the topology: rule custom-ring → tokens",
                         "  session-4 joined",
-                        "  the planner assigned 3 nodes new tokens");
+                        "  the planner assigned new tokens to 3 nodes");
         CommandRun slots =
                 CommandRun.of("plan", "-t", ExampleFiles.path("sessions.yaml"), "--placement", "slot-table", "--json");
         assertThat(slots.json().get("after").get("maxOverMean").asDouble()).isBetween(1.0, 1.001);
         CommandRun ring = CommandRun.of("plan", "-t", adopted, "--placement", "ring");
         assertThat(ring.lines())
-                .contains("  note: removed the points field from 3 nodes, because ring does not use it");
+                .contains(
+                        "  note: removed the \"points\" field from 3 nodes, because the ring placement does not use it");
     }
 
     @Test
@@ -546,7 +549,7 @@ class PlanCommandTest {
         String four = ExampleFiles.path("four-caches.yaml");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "nginx-hash")
                         .err())
-                .contains("must have order in the nginx-hash placement");
+                .contains("must have the \"order\" attribute in the nginx-hash placement");
         assertThat(CommandRun.of("plan", "-t", four, "--placement", "redis-cluster")
                         .err())
                 .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"
@@ -569,7 +572,7 @@ class PlanCommandTest {
                 "  - { id: cccc, address: \"127.0.0.1:27103\", slots: \"10923-16383\" }");
         CommandRun run = CommandRun.of("plan", "-t", cluster, "--remove", "127.0.0.1:27103");
         assertThat(run.code()).isZero();
-        assertThat(run.lines()).contains("  cccc left", "  the planner assigned 2 nodes new slots");
+        assertThat(run.lines()).contains("  cccc left", "  the planner assigned new slots to 2 nodes");
         CommandRun weight = CommandRun.of("plan", "-t", cluster, "--weight", "127.0.0.1:27101=2");
         assertThat(weight.lines()).contains("  aaaa: weight 1 → 2");
         String twice = written(

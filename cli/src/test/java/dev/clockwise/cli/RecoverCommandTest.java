@@ -28,7 +28,7 @@ class RecoverCommandTest {
             site.at("b", "FLUSHALL");
             Revision before = site.revision();
 
-            assertThat(site.run(1, "recover").text()).contains("came back empty", "are lost");
+            assertThat(site.run(1, "recover").text()).contains("restarted empty", "are lost");
             JsonNode report = site.run(1, "recover --json").json();
             assertThat(report.at("/end").asString()).isEqualTo("declined");
             assertThat(report.at("/loss/gone").asDouble()).isBetween(0.2, 0.5);

@@ -188,6 +188,6 @@ class ReplicatedDocumentTest {
         assertThat(run(1, check).text()).contains("replication-misfit");
         assertThat(run(2, "move --remove b").err()).contains("undo the edit").hasLineCount(1);
         write("t.yaml", Revision.of(TOPOLOGY));
-        assertThat(run(0, check).text()).contains("Hint: replicas: 2 is set", "--replicas 2");
+        assertThat(run(0, check).text()).contains("Hint: \"replicas: 2\" is set", "--replicas 2");
     }
 }

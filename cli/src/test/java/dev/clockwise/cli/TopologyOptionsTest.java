@@ -66,8 +66,8 @@ class TopologyOptionsTest {
                         + " type: ring, points: 3 }\"\n");
         assertThat(CommandRun.of("balance", "-t", ExampleFiles.path("modulo.yaml"), "--placement", "ring")
                         .err())
-                .isEqualTo(
-                        "clockwise balance: --placement requires --nodes: in a topology file, set the placement field\n");
+                .isEqualTo("clockwise balance: --placement requires --nodes: in a topology file, set the"
+                        + " \"placement\" field\n");
     }
 
     /** Listed as b, a: the order in which they were given decides, not that of their ids. */

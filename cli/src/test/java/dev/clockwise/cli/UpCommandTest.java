@@ -305,7 +305,7 @@ class UpCommandTest {
         "--admin-port, 65536, --admin-port",
         "--embedded, 65, 64",
         "--replicas, 1, --replicas must be a whole number from 2 to 64",
-        "--replicas, 5, was 5 for 4 nodes",
+        "--replicas, 5, 5 exceeds the number of active nodes (4 nodes)",
         "--replicas=2, --nodes=127.0.0.1:1, run clockwise move --replicas 2",
         "--replicas=3, --config=server.yaml, run clockwise move --replicas 3",
         "--open, --admin-port=off, --open requires the admin",

@@ -216,8 +216,8 @@ class UpDocumentTest {
             assertThat(run.err())
                     .endsWith("clockwise up: the admin server cannot listen on 127.0.0.1:" + taken.getLocalPort()
                             + " (Address already in use): stop the process that is using the port, or choose"
-                            + " another port, or 0 for any free one (under admin in " + file
-                            + "), or set admin: off; nothing was started\n");
+                            + " another port, or 0 for any free one (under \"admin\" in " + file
+                            + "), or set \"admin: off\"; nothing was started\n");
             awaitRefused(clients);
         }
     }
@@ -241,7 +241,8 @@ class UpDocumentTest {
         CommandRun run = CommandRun.of("up", "-c", file.toString());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .startsWith("clockwise up: " + file + ":3:37: a non-loopback listen address requires tls and users")
+                .startsWith("clockwise up: " + file
+                        + ":3:37: the non-loopback listen address 0.0.0.0:1 is not secured (missing: tls and users)")
                 .hasLineCount(1);
     }
 
@@ -261,7 +262,7 @@ class UpDocumentTest {
         assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8)))
                 .isPositive();
         assertThat(Files.readString(folder.resolve("errors.txt")))
-                .contains("cluster cache has replicas: 2", "each key is written to its owner only");
+                .contains("cluster cache has \"replicas: 2\"", "each key is written to its owner only");
     }
 
     @Test

@@ -199,7 +199,7 @@ class UpEmbeddedTest {
                         .get();
                 assertThat(up.inputReader(StandardCharsets.UTF_8)
                                 .lines()
-                                .anyMatch(line -> line.contains("embedded is supported only in a topology file")))
+                                .anyMatch(line -> line.contains("\"embedded\" is supported only in a topology file")))
                         .isTrue();
                 etcd.kill(0);
                 assertThat(client.call("INCR k")).isEqualTo(":1\r\n");

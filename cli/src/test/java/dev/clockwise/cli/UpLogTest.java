@@ -85,7 +85,7 @@ class UpLogTest {
         eventually(() -> {
             byte[] bytes = new byte[pipe.available()];
             late.append(new String(bytes, 0, pipe.read(bytes), UTF_8).replace("\0", ""));
-            assertThat(late).contains("is down", "topology of version 2 is active");
+            assertThat(late).contains("is down", "topology version 2 is active");
         });
     }
 
@@ -123,7 +123,7 @@ class UpLogTest {
         Up stuck = up();
         awaitServedBy(stuck, "first");
         String rest = ", send DEL " + Fence.KEY
-                + " to each server, delete the routers' local copies of a store, and start them again";
+                + " to each server, delete the routers' local copies of the topology, and restart the routers";
         assertThat(replace(second).err()).contains("stop all routers, set a lower epoch", rest);
         write(1, node("a", second));
         awaitWarning("no higher epoch exists, so stop all routers, set a lower epoch" + rest);

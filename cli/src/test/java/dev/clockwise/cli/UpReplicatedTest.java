@@ -109,7 +109,7 @@ class UpReplicatedTest {
             assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
             assertThat(await(up, "is out of sync")).contains("\"node-1\"");
             assertKept(client);
-            assertThat(await(up, "is back, empty")).contains("\"node-1\"");
+            assertThat(await(up, "is back without its data")).contains("\"node-1\"");
             assertThat(await(up, " got ")).containsPattern(shown.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
             assertThat(await(up, "is in sync")).contains("\"node-1\"");
             assertThat(await(up, shown.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);

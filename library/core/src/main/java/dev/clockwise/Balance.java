@@ -66,13 +66,13 @@ public final class Balance {
 
     /** Returns each node's weight divided by the total weight, in id order. All shares are 0 if the total is 0. */
     static Map<Node, Share> idealShares(Topology topology) {
-        BigInteger sum = BigInteger.ZERO;
+        BigInteger totalWeight = BigInteger.ZERO;
         for (Node node : topology.nodes()) {
-            sum = sum.add(BigInteger.valueOf(node.scaledWeight()));
+            totalWeight = totalWeight.add(BigInteger.valueOf(node.scaledWeight()));
         }
         Map<Node, Share> shares = new LinkedHashMap<>();
         for (Node node : topology.nodes()) {
-            shares.put(node, Share.of(BigInteger.valueOf(node.scaledWeight()), sum));
+            shares.put(node, Share.of(BigInteger.valueOf(node.scaledWeight()), totalWeight));
         }
         return shares;
     }
@@ -89,7 +89,7 @@ public final class Balance {
 
     /**
      * Returns the highest ratio of actual to ideal share among active nodes, or zero if there are none. A ratio of 1 is
-     * perfect; any excess requires spare capacity.
+     * perfect, and 1.2 means that the most loaded node owns 20% more than its ideal share.
      */
     public Share maxOverMean() {
         return ratios().stream().max(Share::compareTo).orElse(Share.ZERO);

@@ -19,7 +19,7 @@ public record CopyMovement(int copies, List<NodeCopies> nodes, List<CopyArc> arc
     /**
      * The effect of the change on one node.
      *
-     * @param node the node, taken from the new topology if it is in both
+     * @param node the node as defined in the new topology, or in the old one if it was removed
      * @param created the share of keys for which the node gains a copy
      * @param kept the share of keys for which it keeps its copy
      * @param dropped the share of keys for which it loses its copy

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param walk the candidates considered, in order, until the list was complete
  * @param owners the preference list
  */
-@SuppressWarnings("ArrayRecordComponent") // the arrays are never compared, so defensive copies would be wasted
+@SuppressWarnings("ArrayRecordComponent") // the arrays are never compared, so array components are safe
 public record Explanation(
         Topology topology,
         PositionHash keyHash,

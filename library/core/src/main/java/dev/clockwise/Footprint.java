@@ -1,11 +1,12 @@
 package dev.clockwise;
 
 /**
- * The memory that a placement needs, which can be computed before it is built.
+ * The memory that a placement needs. The footprint can be computed without building the placement.
  *
  * @param points the number of ring points or table entries
- * @param bytes the size of the lookup arrays. This excludes nodes, ids, and the preference lists that unreplicated
- *     {@linkplain dev.clockwise.placement.Slots slots} cache on demand
+ * @param bytes the size of the lookup arrays. This excludes the nodes and their ids. It also excludes the preference
+ *     list cache of a {@linkplain dev.clockwise.placement.Slots slot table} without replication, which is allocated on
+ *     demand
  */
 public record Footprint(long points, long bytes) {
 

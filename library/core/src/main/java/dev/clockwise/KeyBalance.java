@@ -5,14 +5,17 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Counts keys by owner. Each key costs one lookup plus O(1), and each node about 100 bytes. Not thread-safe; use one
+ * Counts keys by owner. Adding a key takes one lookup, and each node uses about 100 bytes. Not thread-safe; use one
  * counter per thread and merge them with {@link #addAll}.
  */
 public final class KeyBalance {
 
     private final Placement placement;
     private final Map<String, long[]> counts = new HashMap<>();
-    /** The same counters keyed by identity, which is faster. Placements return the topology's own node instances. */
+    /**
+     * The same counters keyed by node identity, for speed. This works because lookups return the topology's own node
+     * instances.
+     */
     private final IdentityHashMap<Node, long[]> byNode = new IdentityHashMap<>();
 
     private long keyCount;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts keys by their owners before and after a topology change. Each key costs two lookups plus O(1), and each pair
- * of nodes that exchanges keys about 200 bytes. Not thread-safe; use one counter per thread and merge them with
+ * Counts keys by their owners before and after a topology change. Adding a key takes two lookups, and each pair of
+ * nodes that exchanges keys uses about 200 bytes. Not thread-safe; use one counter per thread and merge them with
  * {@link #addAll}.
  */
 public final class KeyMovement {
@@ -41,7 +41,10 @@ public final class KeyMovement {
     private final Placement before;
     private final Placement after;
     private final Map<String, SourceRow> rows = new HashMap<>();
-    /** The same rows keyed by identity, which is faster. Placements return the topology's own node instances. */
+    /**
+     * The same rows keyed by node identity, for speed. This works because lookups return the topology's own node
+     * instances.
+     */
     private final IdentityHashMap<Node, SourceRow> byNode = new IdentityHashMap<>();
 
     private long keys;

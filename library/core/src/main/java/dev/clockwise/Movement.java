@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 public final class Movement {
 
-    /** The maximum number of node pairs for movements in which any node may send keys to any other. */
+    /** The maximum number of node pairs for a movement that is computed pair by pair rather than arc by arc. */
     private static final long MAX_FLOWS = 1 << 22;
 
     private static final Comparator<Flow> LARGEST_FIRST = Comparator.comparing(Flow::share)
@@ -129,12 +129,12 @@ public final class Movement {
         }
         String movement = "the movement between " + describeTypes(before, after);
         if (best != Method.COUNTED) {
-            throw new IllegalArgumentException(movement + " is " + best + ", not " + requested + ": use Movement.of");
+            throw new IllegalArgumentException(
+                    movement + " requires the \"" + best + "\" method, not \"" + requested + "\": use Movement.of");
         }
         if (nodePairCount(before, after) > MAX_FLOWS) {
-            throw new IllegalArgumentException(
-                    "a movement in which any node may send keys to any other is limited to " + MAX_FLOWS
-                            + " flows (was " + nodePairCount(before, after) + " pairs of nodes): count keys instead");
+            throw new IllegalArgumentException("too many node pairs to compute the movement ("
+                    + nodePairCount(before, after) + ", limit " + MAX_FLOWS + "): count keys instead");
         }
         throw new IllegalArgumentException(movement
                 + " cannot be computed (their owners do not repeat within 2^24 positions): count keys instead");
@@ -157,7 +157,7 @@ public final class Movement {
     private static void requireSameKeyHash(Placement before, Placement after) {
         if (!before.keyHash().equals(after.keyHash())) {
             throw new IllegalArgumentException("exact movement needs the same key hash in both placements (was "
-                    + before.keyHash() + " and " + after.keyHash() + "): use expected or counting");
+                    + before.keyHash() + " and " + after.keyHash() + "): use Movement.expected or Movement.counting");
         }
     }
 
@@ -202,8 +202,8 @@ public final class Movement {
     }
 
     /**
-     * Returns the share of keys that move between {@linkplain #isUnchanged unchanged} nodes, which a minimal placement
-     * would avoid.
+     * Returns the share of keys that move between {@linkplain #isUnchanged unchanged} nodes. An ideal placement moves
+     * no such keys.
      */
     public Share needless() {
         return sum(needlessFlows());
@@ -226,16 +226,16 @@ public final class Movement {
     }
 
     /**
-     * Returns whether a node is in both topologies with the same weight and zone. Points are also compared if they are
-     * user-defined in both (rather than generated or chosen by a planner), and attributes are compared if the rule is
-     * the same.
+     * Returns whether a node is in both topologies with the same weight and zone. If both topologies have user-defined
+     * points (not generated or chosen by a planner), the node's points must also match. If both use the same rule, its
+     * attributes must also match.
      */
     public boolean isUnchanged(String id) {
         boolean comparePoints = hasUserDefinedPoints(before) && hasUserDefinedPoints(after);
         boolean compareAttributes =
                 before.topology().rule().equals(after.topology().rule());
-        Optional<Node> oldNode = comparableNode(before, id, comparePoints, compareAttributes);
-        Optional<Node> newNode = comparableNode(after, id, comparePoints, compareAttributes);
+        Optional<Node> oldNode = nodeForComparison(before, id, comparePoints, compareAttributes);
+        Optional<Node> newNode = nodeForComparison(after, id, comparePoints, compareAttributes);
         return oldNode.isPresent() && newNode.isPresent() && oldNode.get().placedAs(newNode.get());
     }
 
@@ -244,7 +244,7 @@ public final class Movement {
         return rule.spaceOfGivenPoints().isPresent() && !rule.isPlanned();
     }
 
-    private static Optional<Node> comparableNode(
+    private static Optional<Node> nodeForComparison(
             Placement placement, String id, boolean withPoints, boolean withAttributes) {
         return placement
                 .topology()
@@ -268,7 +268,8 @@ public final class Movement {
 
     /**
      * Returns, as a baseline, the exact share that a {@code modulo} placement would move for the same nodes and the new
-     * key hash. Empty if the common period of the two moduli exceeds 2^24; count keys in that case.
+     * key hash. Empty if the weights are too large for modulo placement or the common period of the two moduli exceeds
+     * 2^24.
      */
     public Optional<Share> modulo() {
         ModuloRule rule = new ModuloRule(after.keyHash());

@@ -78,8 +78,8 @@ public final class Node {
     }
 
     /**
-     * Returns a copy with the given address, or none if null. In native placements the address does not affect key
-     * ownership.
+     * Returns a copy with the given address, or none if null. In Clockwise's own placements, the address does not
+     * affect key ownership.
      */
     public Node withAddress(@Nullable String address) {
         if (address != null) {
@@ -123,7 +123,8 @@ public final class Node {
      * {@link #withWeight(BigDecimal)}.
      */
     public Node withWeight(double weight) {
-        // A tiny weight must not round to 0 and drain the node. The String overload rejects it, but accepts 0.
+        // Rounding a tiny weight to 0 would drain the node, so pass it to the String overload, which rejects it unless
+        // it is exactly 0.
         return weight >= 1e-9 && weight <= MAX_WEIGHT.doubleValue()
                 ? withWeight(BigDecimal.valueOf(weight).setScale(MAX_WEIGHT_DECIMALS, RoundingMode.HALF_UP))
                 : withWeight(Double.toString(weight));
@@ -244,9 +245,9 @@ public final class Node {
     }
 
     /** Quotes text for a message, escaping control characters and truncating long text. */
-    static String quoted(String id) {
+    static String quoted(String value) {
         StringBuilder text = new StringBuilder("\"");
-        id.codePoints().limit(60).forEach(c -> {
+        value.codePoints().limit(60).forEach(c -> {
             boolean isPrintable = c >= ' ' && c != 127 && Character.getType(c) != Character.SURROGATE;
             if (isPrintable) {
                 text.appendCodePoint(c);
@@ -254,7 +255,7 @@ public final class Node {
                 text.append(String.format(Locale.ROOT, "\\u%04x", c));
             }
         });
-        return text.append(id.codePointCount(0, id.length()) > 60 ? "…\"" : "\"")
+        return text.append(value.codePointCount(0, value.length()) > 60 ? "…\"" : "\"")
                 .toString();
     }
 

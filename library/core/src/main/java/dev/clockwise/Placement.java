@@ -40,19 +40,19 @@ public interface Placement {
     }
 
     /**
-     * Builds a native ring (version 1) of nodes with weight 1, using 160 points per node and XXH3-64. Lookups are O(1),
-     * and each point uses at most 35 bytes. See Karger et al., STOC 1997, DOI 10.1145/258533.258660.
+     * Builds the default ring (version 1) with nodes of weight 1, using 160 points per node and XXH3-64. Lookups are
+     * O(1), and each point uses at most 35 bytes. See Karger et al., STOC 1997, DOI 10.1145/258533.258660.
      */
     static Placement ring(String... ids) {
         return ring(Arrays.stream(ids).map(Node::of).toArray(Node[]::new));
     }
 
-    /** Builds a native ring of nodes with the given ids; see {@link #ring(String...)}. */
+    /** Builds the default ring for the given node ids; see {@link #ring(String...)}. */
     static Placement ring(Collection<String> ids) {
         return ring(ids.toArray(String[]::new));
     }
 
-    /** Builds a native ring of the given nodes; see {@link #ring(String...)}. */
+    /** Builds the default ring for the given nodes; see {@link #ring(String...)}. */
     static Placement ring(Node... nodes) {
         return of(Topology.of(nodes));
     }
@@ -165,8 +165,8 @@ public interface Placement {
      * Writes up to {@code result.length} nodes of a key's preference list into the array and returns the number
      * written. The remaining elements are unchanged.
      *
-     * <p>Provided that {@code owner} does not allocate, neither does this method for rings, maglev, modulo and
-     * {@linkplain #withLists precomputed lists}, or for slots and slot tables up to the topology's
+     * <p>For rings, maglev, modulo and {@linkplain #withLists precomputed lists}, this method allocates only if
+     * {@code owner} does. The same is true for slots and slot tables if the array is no longer than the topology's
      * {@linkplain Topology#replicas replication factor}.
      */
     default int owners(byte[] bytes, int offset, int length, Node[] result) {
@@ -219,7 +219,10 @@ public interface Placement {
      */
     PreferenceList ownersAt(Position position, int copies);
 
-    /** Traces how a key maps to its preference list. This regenerates the points, so it costs O(points log points). */
+    /**
+     * Traces how a key maps to its preference list. For a ring, this regenerates the points and takes O(points log
+     * points) time.
+     */
     Explanation explain(byte[] key, int copies);
 
     /** Traces how a string key maps to its preference list; see {@link #explain(byte[], int)}. */

@@ -14,8 +14,8 @@ public interface PlacementRule {
     String type();
 
     /**
-     * Returns the options that affect key ownership, as {@code name=value} strings in a fixed order. They are part of
-     * the fingerprints.
+     * Returns the options that affect key ownership, as {@code name=value} strings in a fixed order. They are included
+     * in the topology's {@linkplain Fingerprint fingerprints}.
      */
     List<String> canonical();
 
@@ -36,8 +36,8 @@ public interface PlacementRule {
     }
 
     /**
-     * Returns the names of the node {@linkplain Node#attribute attributes} that this rule uses. Most native rules use
-     * none.
+     * Returns the names of the node {@linkplain Node#attribute attributes} that this rule uses. The default is an empty
+     * list.
      */
     default List<String> attributes() {
         return List.of();

@@ -5,8 +5,8 @@ import java.math.BigInteger;
 /**
  * A position in a hash space: an unsigned integer below 2^128.
  *
- * <p>Native placements use only the lower 64 bits. Cassandra and rings that use a full MD5 digest need more. Positions
- * are ordered as unsigned integers. Immutable and thread-safe.
+ * <p>The default key hash uses only the lower 64 bits. Rings based on a full MD5 digest, such as Cassandra's
+ * RandomPartitioner, need more. Positions are ordered as unsigned integers. Immutable and thread-safe.
  *
  * @param high the upper 64 bits, unsigned
  * @param low the lower 64 bits, unsigned

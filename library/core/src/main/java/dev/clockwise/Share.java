@@ -87,9 +87,9 @@ public final class Share implements Comparable<Share> {
     }
 
     /**
-     * Returns this share divided by {@code other}.
+     * Returns this share divided by {@code other}. By convention, 0/0 is zero.
      *
-     * @throws IllegalArgumentException if {@code other} is zero
+     * @throws IllegalArgumentException if {@code other} is zero and this share is not
      */
     public Share over(Share other) {
         return of(numerator.multiply(other.denominator), denominator.multiply(other.numerator));

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Computes each node's share of the keys, by summing the positions that it owns or, if that is impossible, from theory.
+ * Computes each node's share of the keys by counting the hash positions that it owns. Placements without fixed ranges
+ * or tables report statistically expected shares instead.
  */
 final class Shares {
 

@@ -5,8 +5,8 @@ import java.math.BigInteger;
 /**
  * A circular hash space: the integers from 0 to {@code size - 1}.
  *
- * <p>Native rings use 2^64; others use 2^32, 2^127, 2^128 or an arbitrary modulus such as 100. Immutable and
- * thread-safe.
+ * <p>The default ring has size 2^64. Other rings use 2^32, 2^127, 2^128 or an arbitrary modulus such as 100. Immutable
+ * and thread-safe.
  *
  * @param size the number of positions, from 1 to 2^128
  */
@@ -14,7 +14,7 @@ public record Space(BigInteger size) {
 
     private static final BigInteger MAX_SIZE = BigInteger.ONE.shiftLeft(128);
 
-    /** The space of unsigned 64-bit integers, which native placements use. */
+    /** The space of unsigned 64-bit integers, which the default key hash uses. */
     public static final Space BITS_64 = bits(64);
 
     /**

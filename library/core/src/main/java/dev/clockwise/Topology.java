@@ -33,7 +33,7 @@ public final class Topology {
         this.nodes = nodes;
     }
 
-    /** Creates a native ring topology at epoch 1 with one copy of each key. */
+    /** Creates a topology that uses the default ring, at epoch 1 with one copy of each key. */
     public static Topology of(Node... nodes) {
         return of(RingRule.NATIVE, Arrays.asList(nodes));
     }
@@ -57,7 +57,7 @@ public final class Topology {
         sorted.sort(BY_ID);
         for (int i = 0; i < sorted.size(); i++) {
             Node node = sorted.get(i);
-            requireNode(node);
+            requireNotNone(node);
             if (i > 0 && node.id().equals(sorted.get(i - 1).id())) {
                 throw new IllegalArgumentException("node ids must be distinct (" + Node.quoted(node.id())
                         + " was given twice): rename or drop one");
@@ -76,7 +76,7 @@ public final class Topology {
             throw new IllegalArgumentException("node " + Node.quoted(node.id())
                     + " is already in the topology: use with() to change it; the topology is unchanged");
         }
-        requireNode(node);
+        requireNotNone(node);
         List<Node> updated = new ArrayList<>(nodes.size() + 1);
         updated.addAll(nodes);
         updated.add(-binarySearch(node.id()) - 1, node);
@@ -215,7 +215,8 @@ public final class Topology {
         for (Position point : node.points()) {
             fields.add(point.toBigInteger().toString());
         }
-        // Attribute names start with a letter, so they cannot be confused with the weight of a node named "attribute".
+        // The "attribute" marker cannot be mistaken for a node with that id: the marker is followed by a name, which
+        // starts with a letter, whereas an id is followed by a weight.
         node.attributes()
                 .forEach((name, value) -> fields.add("attribute").add(name).add(value));
         return fields;
@@ -230,7 +231,7 @@ public final class Topology {
         return index;
     }
 
-    private static void requireNode(Node node) {
+    private static void requireNotNone(Node node) {
         if (node.isNone()) {
             throw new IllegalArgumentException(
                     "Node.NONE means \"no owner\" and cannot be part of a topology: leave it out");

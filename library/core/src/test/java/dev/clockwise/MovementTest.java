@@ -76,7 +76,7 @@ class MovementTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.between(ring, other))
                     .withMessage("exact movement needs the same key hash in both placements (was xxh3_64[0:8:big] mod"
-                            + " 2^64 and xxh64[0:8:big] mod 2^64): use expected or counting");
+                            + " 2^64 and xxh64[0:8:big] mod 2^64): use Movement.expected or Movement.counting");
         }
 
         @Test
@@ -110,7 +110,8 @@ class MovementTest {
             assertThat(Movement.isExact(ring, other)).isFalse();
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.expected(ring, ring.minus("a")))
-                    .withMessage("the movement between ring and ring is exact, not expected: use Movement.of");
+                    .withMessage("the movement between ring and ring requires the \"exact\" method, not \"expected\":"
+                            + " use Movement.of");
         }
 
         @Test
@@ -266,8 +267,7 @@ class MovementTest {
     @Nested
     class TooLongToList {
         private static final String MESSAGE =
-                "a movement in which any node may send keys to any other is limited to 4194304 flows"
-                        + " (was 4198401 pairs of nodes): count keys instead";
+                "too many node pairs to compute the movement (4198401, limit 4194304): count keys instead";
         private final Placement modulo = many(ModuloRule.NATIVE, 2_048);
         private final Placement sparse = many(RingRule.ofPoints(1), 2_048);
         private final Placement otherHash = many(

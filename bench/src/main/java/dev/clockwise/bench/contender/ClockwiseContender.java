@@ -34,7 +34,7 @@ public final class ClockwiseContender implements Contender {
                 Topology.of(rule, members.afterLeave()));
     }
 
-    /** Creates a native ring with 160 points per node. */
+    /** Creates Clockwise's default ring, with 160 points per node. */
     public static ClockwiseContender ring(int nodes) {
         return of(RingRule.NATIVE.withMaxPoints(MAX_POINTS), nodes);
     }

@@ -3,10 +3,7 @@ package dev.clockwise.bench.contender;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
 
-/**
- * Base class for algorithms that take a hash rather than a key. Hashes keys exactly as Clockwise's native placements
- * do.
- */
+/** Base class for algorithms that take a hash rather than a key. Uses Clockwise's default key hash. */
 abstract class HashBasedContender implements Contender {
 
     @Override

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Computes the points of Clockwise's native ring, for the baseline implementations in this module. */
+/** Computes the points (virtual nodes) of Clockwise's default ring, for the baseline implementations in this module. */
 public final class Points {
 
     public static final int PER_NODE = 160;

@@ -141,28 +141,27 @@ public final class RouterLimits {
     private void testIdleClients(int count) throws IOException, InterruptedException {
         String java = ProcessHandle.current().info().command().orElse("java");
         String classPath = Objects.requireNonNull(System.getProperty("java.class.path"));
-        Process idle = new ProcessBuilder(
+        Process idleClients = new ProcessBuilder(
                         java, "-cp", classPath, IdleClients.class.getName(), "" + router.port(), "" + count)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
-            String line = idle.inputReader(StandardCharsets.UTF_8).readLine();
+            String line = idleClients.inputReader(StandardCharsets.UTF_8).readLine();
             printRow(
                     String.format(Locale.ROOT, "%,d idle clients", count),
                     ("open".equals(line) ? "all open; " : "**WRONG**; ") + measureLatency());
             awaitStableMemory();
-            long cpuNanosBefore = router.processorTime().toNanos();
+            long cpuNanosBefore = router.cpuTime().toNanos();
             long startNanos = System.nanoTime();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
-            long cpuPerMille =
-                    (router.processorTime().toNanos() - cpuNanosBefore) * 1000 / (System.nanoTime() - startNanos);
+            long cpuPerMille = (router.cpuTime().toNanos() - cpuNanosBefore) * 1000 / (System.nanoTime() - startNanos);
             printRow(
                     "idle clients, with no requests for 5 s",
                     String.format(Locale.ROOT, "%.1f %% of one CPU core", cpuPerMille / 10.0));
         } finally {
-            idle.getOutputStream().close();
-            if (!idle.waitFor(20, TimeUnit.SECONDS)) {
-                idle.destroyForcibly();
+            idleClients.getOutputStream().close();
+            if (!idleClients.waitFor(20, TimeUnit.SECONDS)) {
+                idleClients.destroyForcibly();
             }
         }
     }

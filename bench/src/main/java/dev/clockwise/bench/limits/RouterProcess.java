@@ -73,7 +73,7 @@ public final class RouterProcess implements AutoCloseable {
     }
 
     /** Returns the CPU time used so far. */
-    public Duration processorTime() {
+    public Duration cpuTime() {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 

@@ -90,16 +90,16 @@ public final class AdoptCommand implements Callable<Integer> {
     private String verifySameOwners(Topology before, Topology after) {
         Placement left = TopologyOptions.buildPlacement(terminal, before);
         Placement right = TopologyOptions.buildPlacement(terminal, after);
-        Optional<Boolean> exact = Difference.isExact(left, right)
+        Optional<Boolean> exactResult = Difference.isExact(left, right)
                 ? Optional.of(Difference.between(left, right).share().isZero())
                 : Adoption.haveSameOwners(left, right);
-        boolean same = exact.orElseGet(() -> IntStream.range(0, SAMPLE_KEYS)
+        boolean same = exactResult.orElseGet(() -> IntStream.range(0, SAMPLE_KEYS)
                 .mapToObj(i -> "user:" + i)
                 .allMatch(key -> left.owner(key).id().equals(right.owner(key).id())));
         if (!same) {
             throw new IllegalStateException("adopting " + before + " changed key owners");
         }
-        return exact.isPresent() ? "exact" : Formatting.plural(SAMPLE_KEYS, "key") + " counted";
+        return exactResult.isPresent() ? "exact" : Formatting.plural(SAMPLE_KEYS, "key") + " checked";
     }
 
     private static String describe(Topology adopted) {

@@ -149,8 +149,8 @@ public final class AuditCommand extends ReportCommand {
         }
         Path file = location.file();
         if (modifiesData && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new CliException(option + " requires a regular file (was " + file
-                    + "): specify the topology file that the routers serve" + errorSuffix);
+            throw new CliException(option + " requires a regular file, but " + file
+                    + " is not one: specify the topology file that the routers serve" + errorSuffix);
         }
     }
 

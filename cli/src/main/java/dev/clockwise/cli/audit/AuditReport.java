@@ -36,7 +36,11 @@ record AuditReport(
                 .anyMatch(member -> !member.isJoining() && server.ids().contains(member.id()));
     }
 
-    boolean exceedsBudget() {
+    /**
+     * Returns whether the scan of any server stopped early, either at {@code --budget} or because of an error.
+     * Out-of-sync servers are ignored.
+     */
+    boolean hasIncompleteScan() {
         return servers.stream().anyMatch(server -> !server.complete() && !isOutOfSync(server));
     }
 

@@ -30,11 +30,11 @@ final class AuditText {
         terminal.println();
         terminal.println(Styled.bold(Formatting.plural(report.strayKeys(), "stray key") + " among "
                 + Formatting.plural(report.scannedKeys(), "key") + " (counted)"));
-        if (report.exceedsBudget()) {
+        if (report.hasIncompleteScan()) {
             terminal.println("The scan is incomplete: "
                     + (report.problems().isEmpty()
-                            ? "raise --budget (was " + Formatting.plural(report.maxKeysPerServer(), "key")
-                                    + " on each server)."
+                            ? "raise --budget (currently " + Formatting.plural(report.maxKeysPerServer(), "key")
+                                    + " per server)."
                             : Formatting.plural(report.problems().size(), "server") + " could not be read."));
         }
         if (report.strayKeys() > 0) {

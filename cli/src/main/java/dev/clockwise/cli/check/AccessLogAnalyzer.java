@@ -41,13 +41,13 @@ final class AccessLogAnalyzer {
     private final Placement placement;
     private final PrefixExtractor prefixExtractor;
     private final Map<String, long[]> accessesByNode = new HashMap<>();
-    private final UltraLogLog distinct = UltraLogLog.create(DISTINCT_PRECISION);
+    private final UltraLogLog distinctKeySketch = UltraLogLog.create(DISTINCT_PRECISION);
     private final ItemsSketch<SketchKey> heavyKeys = new ItemsSketch<>(SKETCH_ENTRIES);
     /**
      * Counts the distinct hashed parts of keys (their hash tags). If hash tags are disabled, this field and
      * {@code heavyParts} refer to the whole-key sketches.
      */
-    private final UltraLogLog distinctParts;
+    private final UltraLogLog distinctPartSketch;
 
     private final ItemsSketch<SketchKey> heavyParts;
     private final ItemsSketch<SketchKey> heavyPrefixes = new ItemsSketch<>(SKETCH_ENTRIES);
@@ -59,7 +59,7 @@ final class AccessLogAnalyzer {
         this.prefixExtractor = new PrefixExtractor(placement.keyHash());
         boolean isTagged = placement.keyHash().tag() != null
                 || !placement.keyHash().tagPrefixes().isEmpty();
-        this.distinctParts = isTagged ? UltraLogLog.create(DISTINCT_PRECISION) : distinct;
+        this.distinctPartSketch = isTagged ? UltraLogLog.create(DISTINCT_PRECISION) : distinctKeySketch;
         this.heavyParts = isTagged ? new ItemsSketch<>(SKETCH_ENTRIES) : heavyKeys;
     }
 
@@ -69,7 +69,7 @@ final class AccessLogAnalyzer {
         accessesByNode.computeIfAbsent(owner.id(), id -> new long[1])[0]++;
         accesses++;
         SketchKey key = SketchKey.of(bytes, offset, length, owner);
-        distinct.add(key.hash());
+        distinctKeySketch.add(key.hash());
         heavyKeys.update(key);
         if (heavyParts != heavyKeys) {
             addHashedPart(bytes, offset, length, owner);
@@ -84,7 +84,7 @@ final class AccessLogAnalyzer {
     private void addHashedPart(byte[] bytes, int offset, int length, Node owner) {
         HashedPart hashed = placement.keyHash().hashedPart(bytes, offset, length);
         SketchKey part = SketchKey.of(bytes, hashed.offset(), hashed.length(), owner);
-        distinctParts.add(part.hash());
+        distinctPartSketch.add(part.hash());
         heavyParts.update(part);
     }
 
@@ -98,12 +98,12 @@ final class AccessLogAnalyzer {
         Map<String, Share> shares = new HashMap<>();
         accessesByNode.forEach((id, count) -> shares.put(id, Share.of(count[0], accesses)));
         List<HeavyKey> keys = heaviest(heavyKeys);
-        long distinctKeys = estimate(distinct, accesses);
+        long distinctKeys = estimateDistinct(distinctKeySketch, accesses);
         return new AccessLogReport(
                 accesses,
                 distinctKeys,
                 heavyParts != heavyKeys,
-                estimate(distinctParts, distinctKeys),
+                estimateDistinct(distinctPartSketch, distinctKeys),
                 heaviest(heavyParts).stream().findFirst().orElse(null),
                 placementBalance,
                 Balance.of(placement, Method.COUNTED, shares),
@@ -113,7 +113,7 @@ final class AccessLogAnalyzer {
                 heavyPrefixes.getMaximumError());
     }
 
-    private static long estimate(UltraLogLog sketch, long upperBound) {
+    private static long estimateDistinct(UltraLogLog sketch, long upperBound) {
         return Math.max(1, Math.min(upperBound, Math.round(sketch.getDistinctCountEstimate())));
     }
 

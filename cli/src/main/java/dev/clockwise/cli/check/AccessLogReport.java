@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * tag if it has one, and otherwise the whole key.
  *
  * @param accesses the total number of accesses
- * @param distinct the estimated number of distinct keys
+ * @param distinctKeys the estimated number of distinct keys
  * @param isTagged whether the placement supports hash tags
  * @param distinctParts the estimated number of distinct hashed parts
  * @param heaviestPart the most accessed hashed part, or null if none is significant
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AccessLogReport(
         long accesses,
-        long distinct,
+        long distinctKeys,
         boolean isTagged,
         long distinctParts,
         @Nullable HeavyKey heaviestPart,
@@ -94,7 +94,10 @@ record AccessLogReport(
                 .orElse(Share.of(1, 1));
     }
 
-    /** Returns the highest max/mean that random variation would explain if node shares were perfectly even. */
+    /**
+     * Returns the highest max/mean (the largest ratio of a node's share to its target share) that random variation
+     * would explain if every node had exactly its target share.
+     */
     double randomSkewBound() {
         return skewBound(accessBalance, distinctParts, Balance.NodeShare::ideal);
     }
@@ -154,17 +157,17 @@ record AccessLogReport(
      * Returns a 95 % upper confidence bound on max/mean, assuming that all keys are accessed equally often. Applies
      * Bernstein's inequality to each node, with the 5 % split evenly among the nodes.
      */
-    static double skewBound(Balance balance, long distinct, Function<Balance.NodeShare, Share> share) {
-        double keys = (double) distinct;
+    static double skewBound(Balance balance, long distinctKeys, Function<Balance.NodeShare, Share> share) {
+        double keys = (double) distinctKeys;
         List<Balance.NodeShare> active = balance.nodes().stream()
                 .filter(nodeShare -> nodeShare.node().isActive())
                 .toList();
-        double log = Math.log(active.size() / 0.05);
+        double logTerm = Math.log(active.size() / 0.05);
         double maxRatio = 0;
         for (Balance.NodeShare nodeShare : active) {
             double probability = share.apply(nodeShare).toDouble();
             double mean = keys * probability;
-            double deviation = log / 3 + Math.sqrt(log * log / 9 + 2 * log * mean * (1 - probability));
+            double deviation = logTerm / 3 + Math.sqrt(logTerm * logTerm / 9 + 2 * logTerm * mean * (1 - probability));
             double bound = Math.min(keys, mean + deviation);
             maxRatio = Math.max(
                     maxRatio,

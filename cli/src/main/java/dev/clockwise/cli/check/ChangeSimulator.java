@@ -31,7 +31,7 @@ final class ChangeSimulator {
         return counter.movement();
     }
 
-    /** Returns an id, derived from {@code id}, that is not used in the topology. */
+    /** Returns an id that is not used in the topology. The result starts with {@code id} unless that is too long. */
     static String unusedId(Topology topology, String id) {
         String unused = id.length() < Node.MAX_ID_BYTES / 4 ? id + "-new" : "new";
         while (topology.node(unused).isPresent()) {

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param topologyArguments the command-line options that select the topology, such as {@code -t topology.yaml}
  * @param placement the placement of the topology
  * @param balance the node shares of the placement
- * @param maxBalance the highest acceptable max/mean ratio
+ * @param maxBalance the highest acceptable ratio of a node's share to its target share (max/mean)
  * @param utilization the current node utilization, in percent
  * @param sizes relative node capacities by id; empty without {@code --size}
  * @param accessLog the access log statistics; null without {@code --keys}
- * @param load the measured load; null without {@code --load}
+ * @param load the measured load; null without {@code --load} or {@code --admin}
  */
 record CheckInput(
         String topologyArguments,

@@ -30,7 +30,7 @@ final class CheckJson {
                                 topology.placementFingerprint().toString()));
         json.object("balance", () -> json.balance(report.input().balance()));
         json.objects("findings", report.findings(), this::writeFinding).number("count", report.unacceptedCount());
-        json.objectOrNull("keys", report.input().accessLog(), this::writeKeys);
+        json.objectOrNull("keys", report.input().accessLog(), this::writeAccessLog);
         json.objectOrNull("load", report.input().load(), this::writeLoad);
         json.array("hints", report.hints(), json::text);
         json.objects(
@@ -56,29 +56,31 @@ final class CheckJson {
         json.text("limit", finding.limit()).text("remedy", finding.remedy());
     }
 
-    private void writeKeys(AccessLogReport keys) {
-        json.number("accesses", keys.accesses())
-                .number("distinct", keys.distinct())
-                .number("distinctParts", keys.distinctParts());
-        json.object("counted", () -> json.balance(keys.accessBalance()));
-        json.number("chance", keys.randomSkewBound())
-                .number("ringAndChance", keys.combinedSkewBound())
-                .text("cause", keys.cause().toString())
-                .text("verdict", keys.verdict());
-        writeHeavyKeys("heaviestKeys", keys, keys.keys());
-        json.number("keyError", keys.keyError());
-        writeHeavyKeys("heaviestPrefixes", keys, keys.prefixes());
-        json.number("prefixError", keys.prefixError());
+    private void writeAccessLog(AccessLogReport accessLog) {
+        json.number("accesses", accessLog.accesses())
+                .number("distinct", accessLog.distinctKeys())
+                .number("distinctParts", accessLog.distinctParts());
+        json.object("counted", () -> json.balance(accessLog.accessBalance()));
+        json.number("chance", accessLog.randomSkewBound())
+                .number("ringAndChance", accessLog.combinedSkewBound())
+                .text("cause", accessLog.cause().toString())
+                .text("verdict", accessLog.verdict());
+        writeHeavyKeys("heaviestKeys", accessLog, accessLog.keys());
+        json.number("keyError", accessLog.keyError());
+        writeHeavyKeys("heaviestPrefixes", accessLog, accessLog.prefixes());
+        json.number("prefixError", accessLog.prefixError());
     }
 
-    private void writeHeavyKeys(String name, AccessLogReport keys, List<HeavyKey> heavyKeys) {
+    private void writeHeavyKeys(String name, AccessLogReport accessLog, List<HeavyKey> heavyKeys) {
         json.objects(name, heavyKeys, heavyKey -> {
             byte[] bytes = heavyKey.key().leadingBytes();
             json.key(bytes, 0, bytes.length)
                     .bool("cut", heavyKey.key().isTruncated())
                     .number("least", heavyKey.minCount())
                     .number("most", heavyKey.maxCount())
-                    .number("part", keys.fractionOfAccesses(heavyKey.minCount()).toDouble())
+                    .number(
+                            "part",
+                            accessLog.fractionOfAccesses(heavyKey.minCount()).toDouble())
                     .node("node", heavyKey.node())
                     .number("there", heavyKey.countOnNode());
         });

@@ -39,9 +39,9 @@ final class CheckText {
         if (!report.zoneLosses().isEmpty()) {
             printZones();
         }
-        AccessLogReport keys = report.input().accessLog();
-        if (keys != null) {
-            printKeys(keys);
+        AccessLogReport accessLog = report.input().accessLog();
+        if (accessLog != null) {
+            printAccessLog(accessLog);
         }
         LoadReport load = report.input().load();
         if (load != null) {
@@ -83,8 +83,8 @@ final class CheckText {
         if (omitted > 0) {
             terminal.println("… and " + Formatting.plural(omitted, "more zone") + " (--json lists all)");
         }
-        terminal.println("counted on " + Formatting.count(KeyShares.SAMPLE)
-                + " keys, with all other nodes in sync and the default write quorum");
+        terminal.println("estimated from " + Formatting.count(KeyShares.SAMPLE)
+                + " sample keys, assuming the default write quorum and that all other nodes are in sync");
     }
 
     private void printField(String name, String text, boolean dim) {
@@ -92,30 +92,31 @@ final class CheckText {
         terminal.println(dim ? Styled.dim(line) : line);
     }
 
-    private void printKeys(AccessLogReport keys) {
+    private void printAccessLog(AccessLogReport accessLog) {
         terminal.println();
         terminal.println(
                 Styled.bold("Keys"),
-                ": " + Formatting.plural(keys.accesses(), "access", "accesses") + " of about "
-                        + Formatting.plural(keys.distinct(), "distinct key")
-                        + (keys.isTagged()
-                                ? ", with " + Formatting.plural(keys.distinctParts(), "distinct hashed part")
+                ": " + Formatting.plural(accessLog.accesses(), "access", "accesses") + " to about "
+                        + Formatting.plural(accessLog.distinctKeys(), "distinct key")
+                        + (accessLog.isTagged()
+                                ? ", which form " + Formatting.plural(accessLog.distinctParts(), "group")
+                                        + " by hash tag"
                                 : ""));
-        terminal.println("Verdict: " + keys.verdict());
-        if (!keys.keys().isEmpty()) {
+        terminal.println("Verdict: " + accessLog.verdict());
+        if (!accessLog.keys().isEmpty()) {
             terminal.println();
-            printHeavyKeys("HEAVIEST KEYS", keys, keys.keys(), keys.keyError());
+            printHeavyKeys("HEAVIEST KEYS", accessLog, accessLog.keys(), accessLog.keyError());
         }
-        if (!keys.prefixes().isEmpty()) {
+        if (!accessLog.prefixes().isEmpty()) {
             terminal.println();
-            printHeavyKeys("HEAVIEST PREFIXES", keys, keys.prefixes(), keys.prefixError());
+            printHeavyKeys("HEAVIEST PREFIXES", accessLog, accessLog.prefixes(), accessLog.prefixError());
         }
-        if (keys.keys().isEmpty()) {
+        if (accessLog.keys().isEmpty()) {
             terminal.println("no key has more than 0.1 % of the accesses");
         }
     }
 
-    private void printHeavyKeys(String heading, AccessLogReport keys, List<HeavyKey> heavyKeys, long error) {
+    private void printHeavyKeys(String heading, AccessLogReport accessLog, List<HeavyKey> heavyKeys, long maxError) {
         TextTable table = new TextTable(heading, ">ACCESSES", ">PART", "WHERE");
         for (HeavyKey heavyKey : heavyKeys) {
             byte[] bytes = heavyKey.key().leadingBytes();
@@ -124,14 +125,14 @@ final class CheckText {
             table.addRow(
                     text,
                     (heavyKey.minCount() == heavyKey.maxCount() ? "" : "≥ ") + Formatting.count(heavyKey.minCount()),
-                    keys.fractionOfAccesses(heavyKey.minCount()).toPercent(1),
+                    accessLog.fractionOfAccesses(heavyKey.minCount()).toPercent(1),
                     describeLocation(heavyKey));
         }
         table.print(terminal);
         terminal.println(
-                error == 0
+                maxError == 0
                         ? "counted exactly"
-                        : "approximate counts: each may be too low by up to " + Formatting.count(error));
+                        : "approximate counts: each may be too low by up to " + Formatting.count(maxError));
     }
 
     private static String describeLocation(HeavyKey heavy) {
@@ -168,15 +169,15 @@ final class CheckText {
         table.print(terminal);
         int omitted = load.nodes().size() - MAX_ROWS;
         if (omitted > 0) {
-            terminal.println(
-                    "… and " + Formatting.plural(omitted, "more node") + " (--json lists all, and the command)");
+            terminal.println("… and " + Formatting.plural(omitted, "more node")
+                    + " (use --json to see all nodes and the full plan command)");
         }
         terminal.println("These weights move " + Formatting.percent(proposal.moved()) + " of keys (" + proposal.method()
                 + "). Preview the change with:");
         terminal.println("  " + (omitted > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
-        terminal.println("Each step changes a weight by a factor of at most " + LoadReport.MAX_WEIGHT_FACTOR
-                + ". Weights do not help with a hot key.");
-        terminal.println("Measure again after the change, and add this option to specify the node capacities:");
+        terminal.println("A proposed weight differs from the current one by a factor of at most "
+                + LoadReport.MAX_WEIGHT_FACTOR + ". Weights do not help with a hot key.");
+        terminal.println("After the change, measure again and pass the node capacities to clockwise check with:");
         terminal.println("  " + (omitted > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
     }
 }

@@ -22,8 +22,8 @@ final class ClusterCheck {
     static List<CheckFinding> findings(TopologyLocation location, CheckInput input) {
         List<CheckFinding> findings = ClusterClient.withCluster(
                 location.withSecrets(), UnaryOperator.identity(), cluster -> checkNodes(cluster, input));
-        // Redis Cluster does not store weights, so compare the shares with --size or --load if given, and with equal
-        // shares otherwise.
+        // Redis Cluster does not store weights, so expect equal shares unless node capacities or measured loads were
+        // given.
         if (input.sizes().isEmpty() && input.load() == null) {
             new BalanceCheck()
                     .findings(input)

@@ -64,7 +64,7 @@ final class HashCheck implements Check {
         }
         return Optional.of(new CheckFinding(
                 FindingName.NARROW_HASH,
-                Formatting.plural(points, "point") + " on " + describeRange(ring.pointHash()) + ": "
+                Formatting.plural(points, "point") + " in a range of " + describeRange(ring.pointHash()) + ": "
                         + Formatting.ratio(collisions) + " collisions are expected",
                 collisions,
                 MAX_EXPECTED_COLLISIONS + " expected collisions",

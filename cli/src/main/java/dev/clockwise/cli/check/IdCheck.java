@@ -49,13 +49,13 @@ final class IdCheck implements Check {
     }
 
     private static void checkAddressIds(List<CheckFinding> findings, CheckInput input) {
-        List<Balance.NodeShare> addresses = input.activeShares().stream()
+        List<Balance.NodeShare> nodesWithAddressIds = input.activeShares().stream()
                 .filter(nodeShare -> isAddress(nodeShare.node()))
                 .toList();
-        if (addresses.isEmpty()) {
+        if (nodesWithAddressIds.isEmpty()) {
             return;
         }
-        Node node = addresses.stream()
+        Node node = nodesWithAddressIds.stream()
                 .max(Comparator.comparing(Balance.NodeShare::share))
                 .orElseThrow()
                 .node();
@@ -67,14 +67,15 @@ final class IdCheck implements Check {
         if (!moved.isZero()) {
             findings.add(new CheckFinding(
                     FindingName.IDS_LIKE_ADDRESSES,
-                    Formatting.plural(addresses.size(), "id") + (addresses.size() == 1 ? " looks" : " look")
+                    Formatting.plural(nodesWithAddressIds.size(), "id")
+                            + (nodesWithAddressIds.size() == 1 ? " looks" : " look")
                             + " like an address: if the address of " + node.quotedId() + " changes, "
                             + Formatting.percent(moved) + " of keys move (" + movement.method() + ")",
                     moved.toDouble(),
                     "0 %: with names as ids, an address change moves no keys",
                     input.topology().rule().attributes().contains("server")
-                            ? "use names such as cache-1 as ids, and set server to the currently hashed"
-                                    + " string so that no keys move"
+                            ? "use names such as cache-1 as ids, and set each node's \"server\" field to"
+                                    + " the currently hashed string so that no keys move"
                             : "never change these ids: put a new address in the address field, and give"
                                     + " new nodes names such as cache-1"));
         }
@@ -105,8 +106,8 @@ final class IdCheck implements Check {
         if (first > 1 || last - first != ordered.size() - 1) {
             return;
         }
-        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(shifted(topology, ordered)));
-        Share moved = movedByShift(movement, ordered);
+        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(renumber(topology, ordered)));
+        Share moved = movedByRenumbering(movement, ordered);
         BigDecimal totalWeight = nodes.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         findings.add(new CheckFinding(
                 FindingName.IDS_LIKE_POSITIONS,
@@ -122,20 +123,20 @@ final class IdCheck implements Check {
     }
 
     /** Returns the topology after removing the first node and giving every other node its predecessor's id. */
-    private static Topology shifted(Topology topology, List<Node> ordered) {
-        List<Node> shifted = new ArrayList<>();
+    private static Topology renumber(Topology topology, List<Node> ordered) {
+        List<Node> renumbered = new ArrayList<>();
         for (int i = 1; i < ordered.size(); i++) {
-            shifted.add(
+            renumbered.add(
                     ChangeSimulator.renamed(ordered.get(i), ordered.get(i - 1).id()));
         }
-        return Topology.of(topology.rule(), shifted).withReplicas(topology.replicas());
+        return Topology.of(topology.rule(), renumbered).withReplicas(topology.replicas());
     }
 
     /**
      * Returns the share of keys that change machines after renumbering. A flow from an id to its predecessor stays on
      * the same machine.
      */
-    private static Share movedByShift(Movement movement, List<Node> ordered) {
+    private static Share movedByRenumbering(Movement movement, List<Node> ordered) {
         Map<String, String> previousIds = new HashMap<>();
         for (int i = 1; i < ordered.size(); i++) {
             previousIds.put(ordered.get(i).id(), ordered.get(i - 1).id());

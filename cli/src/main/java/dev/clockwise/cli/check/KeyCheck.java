@@ -17,12 +17,12 @@ final class KeyCheck implements Check {
     @Override
     public List<CheckFinding> findings(CheckInput input) {
         List<CheckFinding> findings = new ArrayList<>();
-        AccessLogReport keys = input.accessLog();
-        if (keys == null) {
+        AccessLogReport accessLog = input.accessLog();
+        if (accessLog == null) {
             findings.add(notMeasured(input));
         } else if (!input.activeShares().isEmpty()) {
-            checkHotKey(findings, input, keys);
-            checkSkew(findings, input, keys);
+            checkHotKey(findings, input, accessLog);
+            checkSkew(findings, input, accessLog);
         }
         return findings;
     }
@@ -38,22 +38,23 @@ final class KeyCheck implements Check {
     }
 
     /** Reports a key or hash tag whose accesses alone exceed the margin that {@code --balance} allows its node. */
-    private static void checkHotKey(List<CheckFinding> findings, CheckInput input, AccessLogReport keys) {
-        HeavyKey heaviest = keys.heaviestPart();
+    private static void checkHotKey(List<CheckFinding> findings, CheckInput input, AccessLogReport accessLog) {
+        HeavyKey heaviest = accessLog.heaviestPart();
         if (heaviest == null) {
             return;
         }
-        Share fractionOfTarget = keys.fractionOfNodeTarget(heaviest);
+        Share fractionOfTarget = accessLog.fractionOfNodeTarget(heaviest);
         Share limit = input.maxBalanceRatio().minusOrZero(ONE);
         if (fractionOfTarget.compareTo(limit) > 0) {
-            boolean oneKey = keys.isSingleHotKey();
+            boolean oneKey = accessLog.isSingleHotKey();
             findings.add(new CheckFinding(
                     FindingName.HOT_KEY,
                     (oneKey ? "one key takes " : "the keys of one hash tag take ")
-                            + Formatting.percent(keys.fractionOfAccesses(heaviest.minCount())) + " of accesses, "
+                            + Formatting.percent(accessLog.fractionOfAccesses(heaviest.minCount())) + " of accesses, "
                             + Formatting.ratio(fractionOfTarget) + " times the target load of "
                             + (oneKey ? "its" : "their") + " node "
-                            + heaviest.node().quotedId() + " (" + Formatting.percent(keys.nodeTargetShare(heaviest))
+                            + heaviest.node().quotedId() + " ("
+                            + Formatting.percent(accessLog.nodeTargetShare(heaviest))
                             + ")",
                     fractionOfTarget.toDouble(),
                     Formatting.ratio(limit) + " times the target load, the margin allowed by max/mean "
@@ -70,20 +71,20 @@ final class KeyCheck implements Check {
                 + (oneKey ? "or split it into several keys" : "or split them across several hash tags");
     }
 
-    private static void checkSkew(List<CheckFinding> findings, CheckInput input, AccessLogReport keys) {
+    private static void checkSkew(List<CheckFinding> findings, CheckInput input, AccessLogReport accessLog) {
         boolean isPlacementBalanced = input.balance().maxOverMean().compareTo(input.maxBalanceRatio()) <= 0;
-        if (isPlacementBalanced && keys.accessBalance().maxOverMean().compareTo(input.maxBalanceRatio()) > 0) {
-            boolean isRandomVariation = keys.cause() != AccessLogReport.Cause.KEYS;
+        if (isPlacementBalanced && accessLog.accessBalance().maxOverMean().compareTo(input.maxBalanceRatio()) > 0) {
+            boolean isRandomVariation = accessLog.cause() != AccessLogReport.Cause.KEYS;
             findings.add(new CheckFinding(
                     FindingName.SKEWED_KEYS,
-                    "max/mean is " + Formatting.ratio(keys.accessBalance().maxOverMean())
+                    "max/mean is " + Formatting.ratio(accessLog.accessBalance().maxOverMean())
                             + " for the accesses, but only "
                             + Formatting.ratio(input.balance().maxOverMean()) + " for the node shares",
-                    keys.accessBalance().maxOverMean().toDouble(),
+                    accessLog.accessBalance().maxOverMean().toDouble(),
                     input.balanceLimit(),
                     isRandomVariation
-                            ? "use more and smaller " + (keys.isTagged() ? "hash tags" : "keys")
-                                    + ", or log for longer: there are too few to spread evenly"
+                            ? "the log has too few distinct " + (accessLog.isTagged() ? "hash tags" : "keys")
+                                    + " to spread evenly: split them into smaller ones, or log for longer"
                             : "split the most accessed keys and hash tags; adjusting weights only hides"
                                     + " the skew until the keys change"));
         }

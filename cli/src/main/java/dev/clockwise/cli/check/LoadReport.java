@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noProposalReason) {
 
-    /** The largest factor by which one step may raise or lower a weight. */
+    /** The largest factor by which a proposed weight can differ from the current weight. */
     static final BigDecimal MAX_WEIGHT_FACTOR = BigDecimal.valueOf(4);
 
     /** Rounds weights to three significant digits, because load measurements are no more precise than that. */

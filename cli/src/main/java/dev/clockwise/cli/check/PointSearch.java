@@ -19,7 +19,7 @@ import java.math.RoundingMode;
  */
 record PointSearch(int points, Share maxOverMean) {
 
-    /** The total number of points in the largest ring to try. */
+    /** Upper limit on the total number of points in any ring that the search builds. */
     private static final int MAX_POINTS = RingRule.DEFAULT_MAX_POINTS;
 
     /** Bisection stops when the interval is within 1/16 of the result. */

@@ -41,21 +41,21 @@ final class PointsCheck implements Check {
         if (footprint.bytes() > MAX_PLACEMENT_BYTES) {
             findings.add(new CheckFinding(
                     FindingName.RING_MEMORY,
-                    Formatting.count(footprint.bytes()) + " bytes for " + Formatting.plural(footprint.points(), "point")
-                            + ", and twice that during a change",
+                    "the placement uses " + Formatting.count(footprint.bytes()) + " bytes for "
+                            + Formatting.plural(footprint.points(), "point") + ", and twice that during a change",
                     footprint.bytes(),
                     Formatting.count(MAX_PLACEMENT_BYTES) + " bytes",
-                    "reduce the points or all weights, or use the slots placement"));
+                    "use fewer points, scale all weights down, or use the slots placement"));
         } else if (input.topology().rule() instanceof RingRule ring) {
             Share usage = Share.of(footprint.points(), ring.maxPoints());
             if (usage.compareTo(MAX_POINT_USAGE) > 0) {
                 findings.add(new CheckFinding(
                         FindingName.RING_MEMORY,
-                        Formatting.plural(footprint.points(), "point") + " of " + Formatting.count(ring.maxPoints())
-                                + " allowed: adding nodes will soon fail",
+                        "the ring has " + Formatting.plural(footprint.points(), "point") + ", and the limit is "
+                                + Formatting.count(ring.maxPoints()) + ": adding nodes will soon fail",
                         footprint.points(),
                         MAX_POINT_USAGE.toPercent(0) + " of maxPoints",
-                        "reduce the points or all weights, or raise maxPoints"));
+                        "use fewer points, scale all weights down, or raise maxPoints"));
             }
         }
     }
@@ -68,7 +68,7 @@ final class PointsCheck implements Check {
         List<String> topNodes = hiddenPointsByNode.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .limit(MAX_LISTED_NODES)
-                .map(entry -> entry.getValue() + " of " + entry.getKey())
+                .map(entry -> entry.getValue() + " on node " + entry.getKey())
                 .toList();
         return new CheckFinding(
                 FindingName.COLLIDING_POINTS,

@@ -44,7 +44,7 @@ final class RedundancyCheck implements Check {
                 active,
                 "at least " + Formatting.plural(copies, "active node"),
                 "add nodes" + (hasDrainedNodes ? ", or give a drained node a weight above 0" : "")
-                        + (active == 0 ? "" : ", or lower replicas"));
+                        + (active == 0 ? "" : ", or lower the replication factor"));
     }
 
     private static CheckFinding singleCopyFinding(CheckInput input) {
@@ -95,7 +95,7 @@ final class RedundancyCheck implements Check {
                             + maxCopiesPerZone(placedCopies, zoneSizes.values(), nodesWithoutZone) + " of them",
                     failureDomains,
                     "at least " + Formatting.plural(placedCopies, "zone"),
-                    "spread nodes over more zones, or lower replicas"));
+                    "spread nodes over more zones, or lower the replication factor"));
         }
     }
 

@@ -29,7 +29,7 @@ final class ReplicationCheck {
                     FindingName.REPLICATION_MISFIT,
                     ReplicationStatus.MISMATCH_MESSAGE,
                     null,
-                    "a replicated topology may only be changed by a move",
+                    "a replicated topology must only be changed by a move",
                     ReplicationStatus.MISMATCH_REMEDY));
         }
         return findings;
@@ -48,7 +48,8 @@ final class ReplicationCheck {
                 FindingName.NOT_IN_SYNC,
                 description + unavailable.map(keys -> "; " + keys.problem()).orElse(""),
                 nodes.size(),
-                "none; a key needs one of its " + (replication.tolerated() + 1) + " nodes in sync",
+                "all nodes in sync; a key is available only if at least one of its " + (replication.tolerated() + 1)
+                        + " nodes is in sync",
                 unavailable
                         .map(keys -> keys.remedy(" " + topologyArguments))
                         .orElse("start the server so that the routers can resync it; if it is permanently lost,"
@@ -61,10 +62,9 @@ final class ReplicationCheck {
         boolean hasRedisNodes = revision.topology().nodes().stream()
                 .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*|embedded"));
         return replicas > 1 && hasRedisNodes && revision.replication().isEmpty()
-                ? List.of("replicas: " + replicas
-                        + " is set, but routers store each key on one node until you run clockwise move "
-                        + topologyArguments
-                        + " --replicas " + replicas)
+                ? List.of("\"replicas: " + replicas
+                        + "\" is set, but routers store each key on one node until you run clockwise move "
+                        + topologyArguments + " --replicas " + replicas)
                 : List.of();
     }
 }

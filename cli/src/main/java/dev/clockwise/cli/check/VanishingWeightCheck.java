@@ -29,7 +29,7 @@ final class VanishingWeightCheck implements Check {
         List<Balance.NodeShare> underweight = new ArrayList<>();
         List<Balance.NodeShare> withoutKeys = new ArrayList<>();
         for (Balance.NodeShare nodeShare : active) {
-            if (targetCells(input, nodeShare).compareTo(ONE) < 0) {
+            if (targetPointsOrSlots(input, nodeShare).compareTo(ONE) < 0) {
                 underweight.add(nodeShare);
             } else if (nodeShare.share().isZero()) {
                 withoutKeys.add(nodeShare);
@@ -48,13 +48,13 @@ final class VanishingWeightCheck implements Check {
      * Returns the unrounded number of points or slots that corresponds to the node's weight, or 1 if the placement uses
      * neither.
      */
-    private static Share targetCells(CheckInput input, Balance.NodeShare node) {
+    private static Share targetPointsOrSlots(CheckInput input, Balance.NodeShare node) {
         PlacementRule rule = input.topology().rule();
         if (rule instanceof RingRule ring && ring.hasLabels()) {
             return targetPoints(input, ring, node);
         }
-        long cells = tableSize(rule);
-        return cells == 0 ? ONE : node.ideal().times(Share.of(cells, 1));
+        long slotCount = tableSize(rule);
+        return slotCount == 0 ? ONE : node.ideal().times(Share.of(slotCount, 1));
     }
 
     /**
@@ -97,8 +97,8 @@ final class VanishingWeightCheck implements Check {
     }
 
     /**
-     * Suggests raising the weights, except for a table with equal weights, whose fixed slot count makes that
-     * ineffective.
+     * Returns the remedy for nodes whose weight is too small. Raising the weights is not suggested for a table with
+     * equal weights, because its slot count is fixed.
      */
     private static String underweightRemedy(CheckInput input) {
         boolean canRaise = input.topology().rule() instanceof RingRule || !haveEqualWeights(input.activeShares());
@@ -112,10 +112,10 @@ final class VanishingWeightCheck implements Check {
 
     private static String resolutionRemedy(PlacementRule rule) {
         return switch (rule.type()) {
-            case "slots" -> "increase bits";
+            case "slots" -> "increase the \"bits\" setting";
             case "maglev" -> "increase the table size";
             case "slot-table" -> "use more slots";
-            default -> "increase points";
+            default -> "increase the \"points\" setting";
         };
     }
 

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShare) {
 
     /**
-     * The limits that a recommended placement must meet.
+     * The limits that a recommended placement should meet.
      *
-     * @param maxRatio the highest acceptable max/mean
-     * @param failureMargin how much higher max/mean may be after a node fails
+     * @param maxRatio the highest acceptable ratio of a node's share to its target share (max/mean)
+     * @param failureMargin the amount by which max/mean is allowed to exceed {@code maxRatio} after a node fails
      * @param maxRendezvousNodes the largest number of nodes for which rendezvous hashing is fast enough
      * @param maxNeedless the highest acceptable needless movement, as a fraction of the ideal movement
      */
@@ -205,7 +205,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         }
 
         String explainReplan(ComparisonRow row) {
-            return compareWithCurrent(row) + "; the type stays the same";
+            return compareWithCurrent(row) + "; the placement type stays the same";
         }
 
         /** Returns whether the nodes are equally weighted shards, numbered consecutively from 0 or 1. */
@@ -239,7 +239,8 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         }
 
         String explainIdeal(ComparisonRow row) {
-            return compareWithCurrent(row) + "; it needs no stored map, and node changes move no keys needlessly";
+            return compareWithCurrent(row)
+                    + "; the recommended placement needs no stored map, and node changes move no keys needlessly";
         }
 
         /** Describes the balance of a placement and contrasts it with the weakness of the current one. */
@@ -271,13 +272,14 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
 
         String explainPlanned(ComparisonRow row) {
             return describeBalance(row) + ", and " + explainNoIdeal()
-                    + "; this one stores its map in the topology document, and changes move as few keys as possible";
+                    + "; the recommended placement stores its map in the topology document, and changes move as"
+                    + " few keys as possible";
         }
 
         String explainAcceptable(ComparisonRow row) {
             return describeBalance(row) + ", and " + explainNoIdeal()
-                    + "; this one is stateless, and its needless movement is " + Formatting.percent(row.needlessRatio())
-                    + " of the ideal movement";
+                    + "; the recommended placement is stateless, and its needless movement is "
+                    + Formatting.percent(row.needlessRatio()) + " of the ideal movement";
         }
 
         /**

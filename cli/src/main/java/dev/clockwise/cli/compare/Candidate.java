@@ -30,7 +30,7 @@ record Candidate(String name, PlacementRule rule, boolean isCurrent, String draw
      * Number of times that a comparison builds a capacity-bounded table: initially, for one node addition and for two
      * removals.
      */
-    private static final int BUILDS_WITH_CAPACITY = 4;
+    private static final int CAPACITY_BOUNDED_BUILD_COUNT = 4;
 
     /**
      * Returns why this candidate is too slow to build for the given node count, if it is. The current placement is
@@ -40,12 +40,13 @@ record Candidate(String name, PlacementRule rule, boolean isCurrent, String draw
         if (isCurrent || !(rule instanceof SlotsRule slots)) {
             return Optional.empty();
         }
-        long maxNodes = (MAX_BUILD_SCORES >> slots.bits()) / (slots.capacity().isPresent() ? BUILDS_WITH_CAPACITY : 1);
+        long maxNodes =
+                (MAX_BUILD_SCORES >> slots.bits()) / (slots.capacity().isPresent() ? CAPACITY_BOUNDED_BUILD_COUNT : 1);
         return nodes <= maxNodes
                 ? Optional.empty()
-                : Optional.of(
-                        "skipped above " + Formatting.plural(maxNodes, "node") + " (was " + Formatting.count(nodes)
-                                + ") because its table is slow to build: try it with clockwise plan --placement");
+                : Optional.of("skipped because its table is slow to build for more than "
+                        + Formatting.plural(maxNodes, "node") + " (this topology has " + Formatting.count(nodes)
+                        + "): try it with clockwise plan --placement");
     }
 
     /** Returns whether a planner assigns points or slots to the nodes. */

@@ -53,21 +53,21 @@ final class CandidateEvaluation {
     /** Returns the results. Call once, after all keys have been counted. */
     ComparisonRow result(boolean withKeys) {
         Placement after = afterJoin;
-        String joiner = scenario.addedNode().id();
+        String addedNodeId = scenario.addedNode().id();
         NodeMovement join =
-                after == null ? null : tryCompute("join", () -> NodeMovement.ofJoin(placement, after, joiner));
+                after == null ? null : tryCompute("join", () -> NodeMovement.ofJoin(placement, after, addedNodeId));
         boolean hasMultipleNodes = scenario.activeNodeCount() > 1;
         NodeRemovals failures = hasMultipleNodes ? tryCompute("loss", this::simulateFailures) : null;
         boolean removalsDifferFromFailures =
                 candidate.isPlanned() || scenario.removedNodeId().isPresent();
         NodeRemovals removals =
                 hasMultipleNodes && removalsDifferFromFailures ? tryCompute("leave", this::simulateRemovals) : failures;
-        KeyCounts counted = withKeys
+        KeyCounts keyCounts = withKeys
                 ? new KeyCounts(keyMovement.balanceBefore(), after == null ? null : keyMovement.moved())
                 : null;
         long bytes = placement.footprint().bytes();
         return new ComparisonRow(
-                candidate, balance, bytes, counted, after != null, join, removals, failures, List.copyOf(errors));
+                candidate, balance, bytes, keyCounts, after != null, join, removals, failures, List.copyOf(errors));
     }
 
     private <T> @Nullable T tryCompute(String metric, Supplier<T> work) {
@@ -94,13 +94,14 @@ final class CandidateEvaluation {
                 : simulateByRebuilding(candidate::plan, selected, 1);
     }
 
-    private NodeRemovals simulateByRebuilding(BinaryOperator<Topology> change, List<Node> leavers, int nodes) {
+    private NodeRemovals simulateByRebuilding(
+            BinaryOperator<Topology> change, List<Node> nodesToRemove, int removableNodeCount) {
         List<Removal> removals = new ArrayList<>();
-        for (Node node : leavers) {
+        for (Node node : nodesToRemove) {
             Placement after = placement.changedTo(change.apply(topology, topology.minus(node.id())));
             NodeMovement movement = NodeMovement.ofLeave(placement, after, node.id());
             removals.add(new Removal(node, movement, Balance.of(after).maxOverMean()));
         }
-        return new NodeRemovals(List.copyOf(removals), nodes);
+        return new NodeRemovals(List.copyOf(removals), removableNodeCount);
     }
 }

@@ -20,7 +20,7 @@ import java.util.List;
 /** Lists the placements that {@code compare} evaluates, in order of preference. */
 final class Candidates {
 
-    /** Node count from which a larger slot table is also evaluated. */
+    /** Minimum number of nodes for which a larger slot table is also evaluated. */
     private static final int LARGE_TABLE_MIN_NODES = 50;
 
     private static final int LARGE_TABLE_MAX_NODES = 256;
@@ -92,7 +92,7 @@ final class Candidates {
 
     /**
      * Returns a capacity-bounded slot rule. Medium-sized fleets get a larger table; very large fleets do not, because
-     * every change rebuilds it.
+     * every node change rebuilds the whole table.
      */
     private static SlotsRule capacityBoundedSlots(long nodes) {
         return SlotsRule.ofBits(nodes >= LARGE_TABLE_MIN_NODES && nodes <= LARGE_TABLE_MAX_NODES ? 18 : 16)

@@ -99,18 +99,18 @@ public final class CompareCommand extends ReportCommand {
 
     private Scenario buildScenario(Topology before) {
         TopologyOptions.requireActiveNode(before);
-        Optional<String> leaver = Optional.ofNullable(removed)
+        Optional<String> removedNodeId = Optional.ofNullable(removed)
                 .map(list -> requireRemovable(
                         before, requireSingle("--remove", NodeLists.parseNames("--remove", List.of(list), before))));
         Scenario defaults = Scenario.of(before);
         if (added == null) {
-            return new Scenario(defaults.topology(), defaults.addedNode(), leaver);
+            return new Scenario(defaults.topology(), defaults.addedNode(), removedNodeId);
         }
-        Node joiner = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before));
-        if (before.node(joiner.id()).isPresent()) {
-            throw new CliException("--add: node \"" + joiner.id() + "\" is already in the topology");
+        Node addedNode = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before));
+        if (before.node(addedNode.id()).isPresent()) {
+            throw new CliException("--add: node \"" + addedNode.id() + "\" is already in the topology");
         }
-        return Scenario.of(before, joiner, leaver);
+        return Scenario.of(before, addedNode, removedNodeId);
     }
 
     private static <T> T requireSingle(String option, List<T> nodes) {

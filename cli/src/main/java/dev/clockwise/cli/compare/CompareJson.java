@@ -25,12 +25,12 @@ final class CompareJson {
                         .number("activeNodes", scenario.activeNodeCount())
                         .number("zones", scenario.zoneCount())
                         .number("replicas", scenario.topology().replicas()));
-        Node joiner = scenario.addedNode();
+        Node addedNode = scenario.addedNode();
         json.object(
                 "joiner",
-                () -> json.text("id", joiner.id())
-                        .weight("weight", joiner.weight())
-                        .text("zone", joiner.zone()));
+                () -> json.text("id", addedNode.id())
+                        .weight("weight", addedNode.weight())
+                        .text("zone", addedNode.zone()));
         json.text("leaver", scenario.removedNodeId().orElse(null)).numberOrNull("keys", report.keys());
         json.objects("placements", report.rows(), row -> writeRow(row));
         json.objects(

@@ -51,10 +51,10 @@ final class CompareText {
                 " (epoch " + report.epoch() + ", "
                         + Formatting.plural(nodes, "node") + "): "
                         + Formatting.plural(report.rows().size(), "placement") + " side by side");
-        Node joiner = scenario.addedNode();
-        String zone = joiner.zone();
-        terminal.println("join   of " + Formatting.id(joiner) + ", weight "
-                + joiner.weight().toPlainString()
+        Node addedNode = scenario.addedNode();
+        String zone = addedNode.zone();
+        terminal.println("join   of " + Formatting.id(addedNode) + ", weight "
+                + addedNode.weight().toPlainString()
                 + (zone == null ? "" : ", zone " + zone));
         if (canRemoveNode()) {
             terminal.println("leave  of " + scenario.removedNodeId().orElse(describeRemovals()));
@@ -217,7 +217,7 @@ final class CompareText {
         List<Skipped> skipped = report.skipped();
         if (!skipped.isEmpty()) {
             terminal.println();
-            terminal.println(Styled.dim("CANNOT SERVE THIS TOPOLOGY"));
+            terminal.println(Styled.dim("NOT COMPARED"));
             skipped.forEach(entry -> printDrawback(width, entry.candidate().name(), entry.reason()));
         }
     }

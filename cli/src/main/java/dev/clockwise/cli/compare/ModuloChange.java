@@ -19,9 +19,10 @@ final class ModuloChange {
     private ModuloChange() {}
 
     /**
-     * Returns the exact movement between the placements with and without a node, which is the same in both directions.
+     * Returns the exact movement caused by adding or removing a node; both move the same keys.
      *
-     * @return empty unless both placements are modulo and their common period is short enough to enumerate
+     * @return empty unless both placements are modulo and the least common multiple of their moduli is small enough to
+     *     enumerate
      */
     static Optional<NodeMovement> of(Placement withNode, Placement withoutNode, String id) {
         if (!(withNode.ownership() instanceof Residues larger)

@@ -132,14 +132,14 @@ final class SuccessorAnalysis {
     }
 
     private Removal removal(int failedIndex) {
-        Balance.NodeShare leaver = nodes.get(failedIndex);
+        Balance.NodeShare removed = nodes.get(failedIndex);
         Map<Integer, Takeover> takeovers = takeoversByNode.get(failedIndex);
         long arcs =
                 takeovers.values().stream().mapToLong(takeover -> takeover.arcs).sum();
-        Share weight = capacity.apply(leaver.node());
-        Share otherWeights = weight.over(leaver.ideal()).minusOrZero(weight);
+        Share weight = capacity.apply(removed.node());
+        Share otherWeights = weight.over(removed.ideal()).minusOrZero(weight);
         NodeMovement movement =
-                new NodeMovement(leaver.share(), leaver.ideal(), Share.ZERO, arcs, takeovers.size(), Method.EXACT);
-        return new Removal(leaver.node(), movement, failure(failedIndex).load().times(otherWeights));
+                new NodeMovement(removed.share(), removed.ideal(), Share.ZERO, arcs, takeovers.size(), Method.EXACT);
+        return new Removal(removed.node(), movement, failure(failedIndex).load().times(otherWeights));
     }
 }

@@ -8,7 +8,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
 import java.util.Locale;
 
-/** Renders dialects as JSON. */
+/** Renders dialects (placement rules of other systems) as JSON. */
 final class DialectsJson {
 
     private final Json json;

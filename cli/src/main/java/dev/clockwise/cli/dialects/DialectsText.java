@@ -9,7 +9,7 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.Optional;
 
-/** Renders dialects as text. */
+/** Renders dialects (placement rules of other systems) as text. */
 final class DialectsText {
 
     private DialectsText() {}

@@ -72,7 +72,7 @@ public final class DiffCommand extends ReportCommand {
             paramLabel = "FILE",
             description = "Compare the keys in this file, one per line. By default, if no exact comparison is"
                     + " possible, user:0 to user:19999 are used, followed by keys with other characters and hash tags.")
-    private @Nullable Path keys;
+    private @Nullable Path keyFile;
 
     @Mixin
     private RawOption raw = new RawOption();
@@ -90,7 +90,7 @@ public final class DiffCommand extends ReportCommand {
                             ? "LEFT and RIGHT, or LEFT and --owners FILE"
                             : "only LEFT, because --owners replaces RIGHT"));
         }
-        if (ownersFile != null && keys != null) {
+        if (ownersFile != null && keyFile != null) {
             throw new CliException("--keys cannot be combined with --owners, which supplies its own keys");
         }
         NamedTopology left = NamedTopology.read(documents.get(0));
@@ -103,19 +103,19 @@ public final class DiffCommand extends ReportCommand {
 
     private DiffReport compareDocuments(NamedTopology left) {
         NamedTopology right = NamedTopology.read(documents.get(1));
-        Placement before = TopologyOptions.buildPlacement(terminal, left.topology());
-        Placement after = TopologyOptions.buildPlacement(terminal, right.topology());
-        Difference exact = Difference.isExact(before, after)
-                ? BusyIndicator.run(terminal, "comparing", () -> Difference.between(before, after))
+        Placement leftPlacement = TopologyOptions.buildPlacement(terminal, left.topology());
+        Placement rightPlacement = TopologyOptions.buildPlacement(terminal, right.topology());
+        Difference exact = Difference.isExact(leftPlacement, rightPlacement)
+                ? BusyIndicator.run(terminal, "comparing", () -> Difference.between(leftPlacement, rightPlacement))
                 : null;
-        Sample sample = new Sample(before, after);
-        if (keys != null) {
-            KeyReader.readNonEmpty(KeySource.of(keys, raw), terminal, sample);
+        Sample sample = new Sample(leftPlacement, rightPlacement);
+        if (keyFile != null) {
+            KeyReader.readNonEmpty(KeySource.of(keyFile, raw), terminal, sample);
             sample.finishKeySet("");
         } else if (exact == null || !exact.share().isZero()) {
             sample.add(TrialKeys.plain());
             if (exact == null && sample.isIdentical()) {
-                TrialKeys.telling(before, after).forEach(sample::add);
+                TrialKeys.telling(leftPlacement, rightPlacement).forEach(sample::add);
             }
         }
         NodeMatch match = NodeMatch.with(left.topology());
@@ -129,7 +129,7 @@ public final class DiffCommand extends ReportCommand {
         Diagnosis diagnosis =
                 identical ? null : diagnose(() -> Diagnosis.of(left.topology(), right.topology(), sample.retainedKeys));
         return new DiffReport(
-                side(left), side(right), nodes, before.keyHash().space(), exact, sample.counted, diagnosis);
+                side(left), side(right), nodes, leftPlacement.keyHash().space(), exact, sample.keyCounts, diagnosis);
     }
 
     private static DiffReport.Side side(NamedTopology named) {
@@ -141,8 +141,8 @@ public final class DiffCommand extends ReportCommand {
     private DiffReport compareWithRecordedOwners(NamedTopology left, KeySource source) {
         Placement placement = TopologyOptions.buildPlacement(terminal, left.topology());
         RecordedOwners recorded = RecordedOwners.read(source, placement, terminal);
-        KeyDifference counted = recorded.difference();
-        Diagnosis diagnosis = counted.different() == 0
+        KeyDifference difference = recorded.difference();
+        Diagnosis diagnosis = difference.different() == 0
                 ? null
                 : diagnose(() -> Diagnosis.of(left.topology(), recorded.keys(), recorded.owners()));
         String name =
@@ -153,7 +153,7 @@ public final class DiffCommand extends ReportCommand {
                 recorded.nodeMapping(),
                 placement.keyHash().space(),
                 null,
-                List.of(new DiffReport.KeyCount("", counted)),
+                List.of(new DiffReport.KeyCount("", difference)),
                 diagnosis);
     }
 
@@ -165,7 +165,7 @@ public final class DiffCommand extends ReportCommand {
     private static final class Sample implements KeyReader.Sink {
         private final Placement left;
         private final Placement right;
-        private final List<DiffReport.KeyCount> counted = new ArrayList<>();
+        private final List<DiffReport.KeyCount> keyCounts = new ArrayList<>();
         private final List<byte[]> retainedKeys = new ArrayList<>();
         private KeyDifference current;
         private long retainedBytes;
@@ -192,12 +192,12 @@ public final class DiffCommand extends ReportCommand {
 
         /** Records the counts for the current key set and starts a new one. */
         void finishKeySet(String description) {
-            counted.add(new DiffReport.KeyCount(description, current));
+            keyCounts.add(new DiffReport.KeyCount(description, current));
             current = new KeyDifference(left, right::owner);
         }
 
         boolean isIdentical() {
-            return counted.stream().allMatch(keySet -> keySet.counter().different() == 0);
+            return keyCounts.stream().allMatch(keySet -> keySet.counter().different() == 0);
         }
     }
 }

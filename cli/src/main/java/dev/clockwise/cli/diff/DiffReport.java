@@ -32,10 +32,10 @@ record DiffReport(
         @Nullable Diagnosis diagnosis) {
 
     /**
-     * One input of the comparison.
+     * One input of the comparison: a topology, or an owners file ({@code --owners}) that lists the owner of each key.
      *
      * @param name its display name
-     * @param rule its placement type; null for recorded owners
+     * @param rule its placement type; null if this side is an owners file
      * @param nodes its number of nodes
      * @param hashedById the nodes that are hashed by id even though they have an address
      */
@@ -44,7 +44,7 @@ record DiffReport(
     /**
      * The nodes that could not be matched by id.
      *
-     * @param onlyLeft nodes missing on the right; empty for recorded owners
+     * @param onlyLeft nodes missing on the right; empty if the right side is an owners file
      * @param onlyRight nodes missing on the left
      * @param byAddress nodes that have the same address but different ids
      */

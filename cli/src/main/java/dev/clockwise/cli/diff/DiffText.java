@@ -87,7 +87,7 @@ final class DiffText {
         if (!input.hashedById().isEmpty()) {
             Node node = input.hashedById().get(0);
             int others = input.hashedById().size() - 1;
-            terminal.println("note: server is not set for " + Formatting.id(node)
+            terminal.println("note: \"server\" is not set for " + Formatting.id(node)
                     + (others == 0 ? "" : " and " + Formatting.plural(others, "other node")) + " on the " + side
                     + ", so " + input.rule() + " hashes the id " + Formatting.id(node) + ", not the address "
                     + String.valueOf(RedactedAddress.of(node)));
@@ -105,7 +105,7 @@ final class DiffText {
             return "They differ: " + describeKeyCounts(false) + " (counted)";
         }
         boolean hasUserKeys =
-                diff.keys().stream().anyMatch(counted -> counted.description().isEmpty());
+                diff.keys().stream().anyMatch(keySet -> keySet.description().isEmpty());
         return "They differ: " + formatShare(exact.share(), true) + " (exact)"
                 + (hasUserKeys ? "; " + describeKeyCounts(false) + " (counted)" : "");
     }
@@ -113,13 +113,13 @@ final class DiffText {
     private String describeKeyCounts(boolean identical) {
         List<DiffReport.KeyCount> keySets = diff.keys();
         return keySets.stream()
-                .filter(counted -> identical
-                        || counted.equals(keySets.get(0))
-                        || counted.counter().different() > 0)
-                .map(counted ->
-                        (identical ? "" : Formatting.count(counted.counter().different()) + " of ")
-                                + Formatting.plural(counted.counter().keys(), "key")
-                                + (counted.description().isEmpty() ? "" : ", " + counted.description()))
+                .filter(keySet -> identical
+                        || keySet.equals(keySets.get(0))
+                        || keySet.counter().different() > 0)
+                .map(keySet ->
+                        (identical ? "" : Formatting.count(keySet.counter().different()) + " of ")
+                                + Formatting.plural(keySet.counter().keys(), "key")
+                                + (keySet.description().isEmpty() ? "" : ", " + keySet.description()))
                 .collect(Collectors.joining("; "));
     }
 
@@ -143,7 +143,7 @@ final class DiffText {
         diagnosis
                 .setting()
                 .ifPresent(setting -> terminal.println(
-                        INDENT + "on the " + setting.side() + " set " + setting.name() + ": " + setting.wanted()));
+                        INDENT + "on the " + setting.side() + ", set " + setting.name() + ": " + setting.wanted()));
         if (diagnosis.isWhole()) {
             return;
         }

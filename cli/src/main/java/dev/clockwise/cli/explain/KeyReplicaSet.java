@@ -38,7 +38,7 @@ record KeyReplicaSet(List<Member> members, boolean unavailable) {
                 replication.outageOf(ids).isPresent());
     }
 
-    /** Returns the key's primary, which is its first in-sync node. */
+    /** Returns the key's primary, which is its first in-sync node, or empty if the key is unavailable. */
     Optional<Member> primary() {
         return members.stream()
                 .filter(member -> member.isInSync() && !unavailable)

@@ -16,8 +16,8 @@ public final class CommentBackup {
     private CommentBackup() {}
 
     /**
-     * Copies the file to a new sibling that only the current user can read. Never overwrites a file or writes through a
-     * symbolic link.
+     * Copies the file to a new file in the same directory, readable only by the current user. Never overwrites a file
+     * or writes through a symbolic link.
      *
      * @return the backup, or null if the file has no comments
      */

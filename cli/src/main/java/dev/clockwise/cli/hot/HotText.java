@@ -63,7 +63,8 @@ final class HotText {
         }
         return key.cached()
                 ? "mostly reads; served from the near cache"
-                : "mostly reads; the near cache can serve it (up --near-cache, or nearCache: {})";
+                : "mostly reads; the near cache can serve it (use clockwise up --near-cache, or add"
+                        + " \"nearCache: {}\" to the server document)";
     }
 
     private static String formatRate(double rate) {

@@ -87,8 +87,8 @@ public final class InputWarnings {
         }
         if (hasSpreadsheetQuoting || 2 * quotedKeys > keyCount) {
             warnings.add(formatOutOfTotal(quotedKeys)
-                    + " keys are in quotes, which count as part of the key: remove them (redis-cli omits them when piped)"
-                    + RAW_HINT);
+                    + " keys are in quotes, which count as part of the key: remove the quotes (redis-cli omits"
+                    + " them when piped)" + RAW_HINT);
         }
         if (paddedKeys > 0) {
             warnings.add(formatOutOfTotal(paddedKeys)

@@ -131,8 +131,8 @@ public final class KeyReader {
             KeySource source, String name, Terminal terminal, Runnable onIdle, List<? extends BatchSink> sinks) {
         try (InputStream file = source.open(name, terminal);
                 ByteProgress progress = new ByteProgress(terminal, "reading keys", source.size());
-                InputStream watched = new ProgressInputStream(file, onIdle, progress::advance);
-                InputStream text = source.raw() ? watched : TextDecoder.open(watched)) {
+                InputStream progressStream = new ProgressInputStream(file, onIdle, progress::advance);
+                InputStream text = source.raw() ? progressStream : TextDecoder.open(progressStream)) {
             return forEach(new BlockReader(source.raw() ? text : CarriageReturnFilter.wrapIfNeeded(text)), name, sinks);
         } catch (IOException e) {
             throw new CliException(name + " could not be read: " + DocumentFile.reason(e), e);

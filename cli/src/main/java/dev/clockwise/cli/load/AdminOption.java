@@ -56,7 +56,8 @@ public final class AdminOption {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "The entry of clusters to query, if the routers serve several fleets.")
+            description =
+                    "The fleet to query if the routers serve several, as named under \"clusters\" in the server document.")
     private @Nullable String cluster;
 
     private @Nullable List<String> loadUrls;
@@ -66,7 +67,10 @@ public final class AdminOption {
         return adminUrls != null;
     }
 
-    /** Returns the admin URLs from {@code --admin}, defaulting to those of all local routers. */
+    /**
+     * Returns the admin URLs from {@code --admin}. Defaults to the URLs of all local routers, or to {@code DEFAULT_URL}
+     * if none is found.
+     */
     public List<String> urls() {
         List<String> urls = adminUrls != null
                 ? adminUrls
@@ -97,8 +101,8 @@ public final class AdminOption {
 
     private static RouterLoad readLoad(String adminUrl, Mapping response) {
         if (!response.require("the response", "detect").truth("detect")) {
-            throw new CliException(
-                    "hot key detection is disabled on " + adminUrl + ": remove detect: false from its server document");
+            throw new CliException("hot key detection is disabled on " + adminUrl
+                    + ": remove \"detect: false\" from its server document");
         }
         return RouterLoad.of(response);
     }
@@ -183,8 +187,8 @@ public final class AdminOption {
                         + " must contain only visible ASCII characters: copy admin.token from the server document");
             }
             if (!adminUrl.matches("https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])([:/].*)?")) {
-                throw new CliException("cannot send the admin token to a remote host without TLS (was " + adminUrl
-                        + "): use https://");
+                throw new CliException(
+                        "cannot send the admin token to the remote host " + adminUrl + " without TLS: use https://");
             }
             connection.setRequestProperty("Authorization", "Bearer " + token);
         }

@@ -73,10 +73,11 @@ public record MeasuredLoad(Map<String, Double> ratesByNode, List<BusyKey> hotKey
             expected.merge(from, -rate, Double::sum);
             expected.merge(flow.to().id(), rate, Double::sum);
         }
-        Map<String, Double> active = new LinkedHashMap<>();
+        Map<String, Double> expectedByActiveNode = new LinkedHashMap<>();
         movement.after().topology().nodes().stream()
                 .filter(Node::isActive)
-                .forEach(node -> active.put(node.id(), Math.max(0, expected.getOrDefault(node.id(), 0.0))));
-        return active;
+                .forEach(node ->
+                        expectedByActiveNode.put(node.id(), Math.max(0, expected.getOrDefault(node.id(), 0.0))));
+        return expectedByActiveNode;
     }
 }

@@ -82,14 +82,14 @@ final class ClusterMove {
                 ? change.servers()
                 : lastMove.map(previous -> previous.goal().servers()).orElse(List.of());
         ClusterSnapshot snapshot = readSnapshot(cluster, extraServers);
-        Optional<ClusterMoveRecord> applicable =
+        Optional<ClusterMoveRecord> matchingLastMove =
                 lastMove.filter(previous -> previous.goal().matches(snapshot));
         String arguments = change == null ? SlotGoal.REVERSE : change.toOptions();
-        Optional<SlotGoal> resumedGoal = applicable
+        Optional<SlotGoal> resumedGoal = matchingLastMove
                 .filter(previous -> !previous.done())
                 .map(ClusterMoveRecord::goal)
                 .filter(previous -> previous.options().equals(arguments));
-        if (change == null && applicable.isEmpty()) {
+        if (change == null && matchingLastMove.isEmpty()) {
             throw new CliException((lastMove.isEmpty()
                             ? "no move of " + location + " is recorded in "
                                     + recordFile.toAbsolutePath().getParent() + ", so there is nothing to reverse"
@@ -97,8 +97,9 @@ final class ClusterMove {
                                     + " that change")
                     + ": specify the change explicitly; nothing was changed");
         }
-        SlotGoal goal = resumedGoal.orElseGet(() ->
-                change == null ? applicable.orElseThrow().goal().reversed(snapshot) : SlotGoal.of(change, snapshot));
+        SlotGoal goal = resumedGoal.orElseGet(() -> change == null
+                ? matchingLastMove.orElseThrow().goal().reversed(snapshot)
+                : SlotGoal.of(change, snapshot));
         ClusterSnapshot fullSnapshot =
                 extraServers.containsAll(goal.servers()) ? snapshot : readSnapshot(cluster, goal.servers());
         output.printPlan(goal, fullSnapshot);

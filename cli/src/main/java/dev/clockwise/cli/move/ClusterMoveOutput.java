@@ -168,7 +168,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
             } else {
                 terminal.println(
                         Styled.bold(reversible || result.slots() > 0 ? moved : "Nothing to move."),
-                        " All nodes agree.");
+                        " All nodes agree on the slot owners.");
             }
             if (reversible) {
                 terminal.println("To undo: " + MoveText.moveCommandLine(location, tlsOptions, SlotGoal.REVERSE));

@@ -50,7 +50,7 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
                     .filter(goal ->
                             lines.get(0).equals(FORMAT) && List.of(DONE, BEGUN).contains(lastLine))
                     .map(goal -> new ClusterMoveRecord(goal, lastLine.equals(DONE)))
-                    .orElseThrow(() -> new IOException("it is corrupt or was written by a newer release")));
+                    .orElseThrow(() -> new IOException("the file is corrupt or was written by a newer release")));
         } catch (IOException e) {
             throw new CliException(
                     "cannot read " + file + " (" + e.getMessage()

@@ -62,8 +62,8 @@ import picocli.CommandLine.Spec;
             "Reshard a live Redis fleet, migrating keys to their new nodes.",
             "Shows the plan, runs preflight checks and asks for confirmation. It then copies the keys"
                     + " while their current owners keep serving, cuts all routers over together, and deletes the originals.",
-            "Ctrl-C stops the move safely. If the process is killed, rerun the same command. Without a"
-                    + " terminal or --yes, only the plan and the checks are shown."
+            "Ctrl-C stops the move safely. If the process is killed, rerun the same command. In"
+                    + " non-interactive use, only the plan and the checks are shown unless you pass --yes."
         },
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
@@ -93,7 +93,7 @@ public final class MoveCommand implements Callable<Integer> {
     /** Whether replication is enabled before or after the move. */
     private boolean replicated;
 
-    /** The topologies whose nodes receive progress reports, which routers show on their web page. */
+    /** The topologies whose Redis nodes receive progress reports. Routers show these reports on their web page. */
     private List<Topology> progressTopologies = List.of();
 
     @Spec
@@ -115,7 +115,7 @@ public final class MoveCommand implements Callable<Integer> {
             names = "--patience",
             paramLabel = "SECONDS",
             description = "How long to wait for a slow router while requests are paused at cutover (default 1).")
-    private String holdTimeoutSeconds = "1";
+    private String routerTimeoutSeconds = "1";
 
     @Option(
             names = "--no-save",
@@ -144,11 +144,11 @@ public final class MoveCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         MoveOptions options = MoveOptions.of(TopologyPublisher.commandLineForHistory(spec))
                 .withThrottle(throttleOption.throttle())
-                .withNodes(tlsOptions::applyTo)
+                .withNodeOptions(tlsOptions::applyTo)
                 .withForce(force)
-                .withSaving(!noSave)
+                .withWaitForPersistence(!noSave)
                 .withRouterTimeout(
-                        Duration.ofSeconds(NumericOptions.parseInt("--patience", holdTimeoutSeconds, 1, 10, "1")));
+                        Duration.ofSeconds(NumericOptions.parseInt("--patience", routerTimeoutSeconds, 1, 10, "1")));
         TopologyLocation location = targetOptions.resolveStore(terminal);
         if (location.isCluster()) {
             ClusterMove.Settings settings =
@@ -175,7 +175,7 @@ public final class MoveCommand implements Callable<Integer> {
             NamedTopology before = new NamedTopology(location.toString(), current);
             NamedTopology target = targetOptions.resolveTarget(location, before, source, terminal);
             TopologyOptions.requireActiveNode(target.topology());
-            AddressValidator.requireSupportedBy(location, target.topology());
+            AddressValidator.requireEmbeddedOnlyInFile(location, target.topology());
             Topology after = provisioner.provision(location, target.topology());
             progressTopologies = List.of(current.topology(), after);
             boolean enablesReplication =
@@ -191,7 +191,7 @@ public final class MoveCommand implements Callable<Integer> {
                                 terminal, "checking the servers", () -> runPreflight(source, current, after))
                         .withFindings(targetOptions.checkStaleDocument(current, target, source))
                         .withFindings(checkColocation(current.topology(), after));
-                preflight = noSave ? preflight.withoutSaving() : preflight;
+                preflight = noSave ? preflight.withoutPersistenceRisks() : preflight;
                 if (!confirm(preflight, options.throttle())) {
                     return reportNotMoved(location, preflight);
                 }
@@ -334,7 +334,7 @@ public final class MoveCommand implements Callable<Integer> {
                                 .flatMap(topology -> MoveReporter.reportingNodes(topology).stream())
                                 .toList(),
                         tlsOptions.applyTo(NodeOptions.of("clockwise")));
-                Mover mover = Mover.open(source, options.withProgress(new PublishingProgress(progress, reporter)));
+                Mover mover = Mover.open(source, options.withListener(new PublishingProgress(progress, reporter)));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             Revision before = source.current();
             MoveOutcome outcome;

@@ -36,8 +36,8 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private final Set<String> reportedBigKeys = new HashSet<>();
-    private int bigKeyNotes;
-    private Duration longestReported = Duration.ZERO;
+    private int bigKeyNoteCount;
+    private Duration longestReportedCopyTime = Duration.ZERO;
     private Step step = Step.BEGIN;
     private long copiedKeys;
     private long stepStartNanos;
@@ -93,7 +93,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
             long totalKeys = Math.max(copied.keys(), copied.expectedKeys());
             String bar = Bars.of((double) copied.keys() / Math.max(1, totalKeys), BAR_WIDTH);
             String keys = copied.keys() == totalKeys && copied.waiting() > 0
-                    ? Formatting.plural(copied.waiting(), "changed key") + " to catch up"
+                    ? Formatting.plural(copied.waiting(), "changed key") + " still to copy"
                     : Formatting.count(copied.keys()) + " of " + Formatting.plural(totalKeys, "key");
             updateStatus(
                     (terminal.stderrIsTty() ? bar + "·".repeat(BAR_WIDTH - bar.length()) + " " : "") + keys + suffix);
@@ -107,10 +107,10 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     @Override
     public void onBigKey(BigKey bigKey) {
         Duration time = bigKey.copyTime();
-        if ((bigKeyNotes < BIG_KEY_NOTE_LIMIT || time.compareTo(longestReported.multipliedBy(2)) > 0)
+        if ((bigKeyNoteCount < BIG_KEY_NOTE_LIMIT || time.compareTo(longestReportedCopyTime.multipliedBy(2)) > 0)
                 && reportedBigKeys.add(bigKey.name())) {
-            bigKeyNotes++;
-            longestReported = Collections.max(List.of(longestReported, time));
+            bigKeyNoteCount++;
+            longestReportedCopyTime = Collections.max(List.of(longestReportedCopyTime, time));
             onNotice("found big key " + bigKey.name() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
                     + "), which the preflight check missed: if it keeps changing, writes to it will pause for about "
                     + MoveText.formatDuration(time));

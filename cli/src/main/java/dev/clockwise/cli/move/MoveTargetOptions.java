@@ -131,9 +131,10 @@ final class MoveTargetOptions {
         int currentReplicas = before.revision().storedReplicas();
         // Omitting the replicas field from a document must not silently disable replication.
         if (!documents.isEmpty() && currentReplicas > 1 && topology.replicas() != currentReplicas) {
-            throw error(target.name() + " has replicas: " + topology.replicas()
-                    + ", but each key is currently stored on " + currentReplicas + " nodes: add --replicas "
-                    + currentReplicas + " to keep that, or --replicas " + topology.replicas() + " to change it");
+            throw error(target.name() + " has \"replicas: " + topology.replicas()
+                    + "\", but each key is currently stored on " + currentReplicas + " nodes: add --replicas "
+                    + currentReplicas + " to keep the replication factor, or --replicas " + topology.replicas()
+                    + " to change it");
         }
         return target;
     }
@@ -180,7 +181,7 @@ final class MoveTargetOptions {
             throw error("the topology has changed since the last move, and --reverse would also undo that"
                     + " change: see clockwise topology history, and specify the change explicitly");
         }
-        return new NamedTopology("as before the last move", current.then(last.reverseTopology()));
+        return new NamedTopology("the topology before the last move", current.then(last.reverseTopology()));
     }
 
     /**

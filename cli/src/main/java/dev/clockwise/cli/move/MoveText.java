@@ -154,7 +154,8 @@ final class MoveText {
         }
         boolean moved = outcome.status() == MoveOutcome.Status.MOVED;
         String deleted = "Deleted " + Formatting.plural(outcome.removed(), "leftover key") + ".";
-        // Comparing revisions is not enough, because a failover may have raised the version.
+        // An unchanged revision is not the only sign that no move ran, because a failover can raise the version of a
+        // replicated topology.
         boolean noMoveAttempted = before.storedReplicas() > 1 && before.next().isEmpty() && outcome.attempts() == 0;
         if (noMoveAttempted || outcome.revision().equals(before)) {
             terminal.println(
@@ -200,8 +201,8 @@ final class MoveText {
     void printProblem(MoveOutcome outcome, TopologyLocation location, NodeTlsOptions tlsOptions) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
-            terminal.warn(
-                    "Do not delete anything yet. Follow \"A new server has lost its keys\" in docs/guides/failures.md.");
+            terminal.warn("Do not delete anything yet. For the recovery steps, see the section \"A new server"
+                    + " has lost its keys\" in docs/guides/failures.md.");
         } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.status()) {

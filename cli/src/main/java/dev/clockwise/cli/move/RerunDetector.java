@@ -27,7 +27,7 @@ final class RerunDetector {
         return LastMove.find(source)
                 .filter(last -> changeOptions(last.command()).equals(changes)
                         && MoveTargetOptions.equalIgnoringEpoch(last.after(), current.topology())
-                        && last.hasLeftovers(current, options.nodes()));
+                        && last.hasLeftovers(current, options.nodeOptions()));
     }
 
     private static List<String> changeOptions(String command) {

@@ -16,7 +16,10 @@ public record NamedTopology(String name, Revision revision) {
         return new NamedTopology("version " + revision.version(), revision);
     }
 
-    /** Returns the topology that currently owns the keys. During a move, this is the one before cutover. */
+    /**
+     * Returns the topology that currently determines key ownership. During a move, this is the old topology until
+     * cutover.
+     */
     public Topology topology() {
         return revision.topology();
     }

@@ -116,7 +116,7 @@ public final class NodeLists {
     private static Optional<String> findLikelyTypo(String option, List<String> items, IntPredicate isAllowed) {
         String previousItem = "";
         for (String item : items) {
-            String id = id(item);
+            String id = parseId(item);
             if (id.chars()
                     .anyMatch(c ->
                             (Whitespace.isWhitespace(c) || OTHER_SEPARATORS.indexOf(c) >= 0) && !isAllowed.test(c))) {
@@ -130,7 +130,7 @@ public final class NodeLists {
             }
             if (item.matches("[0-9]+")
                     && previousItem.matches(".*=\\s*[0-9]+")
-                    && !id(previousItem).matches("[0-9]+")) {
+                    && !parseId(previousItem).matches("[0-9]+")) {
                 return Optional.of(option + " has the numeric id " + Formatting.quoted(item)
                         + " right after a weight: write " + Formatting.abbreviate(previousItem + "." + item)
                         + " for a decimal weight, or " + Formatting.abbreviate(item) + "=1 for a node");
@@ -140,19 +140,19 @@ public final class NodeLists {
         return Optional.empty();
     }
 
-    private static String id(String item) {
+    private static String parseId(String item) {
         int equals = item.lastIndexOf('=');
         return equals < 0 ? item : Whitespace.strip(item.substring(0, equals));
     }
 
     /** Parses {@code ID} or {@code ID=WEIGHT}, splitting at the last equals sign. */
     private static Node parseNode(String option, String item) {
-        if (id(item).isEmpty()) {
+        if (parseId(item).isEmpty()) {
             throw new CliException(option + " has a node without an id (was \"" + item + "\"): write ID or ID=WEIGHT");
         }
         Node node;
         try {
-            node = Node.of(id(item));
+            node = Node.of(parseId(item));
         } catch (IllegalArgumentException e) {
             throw new CliException(e.getMessage() + ": choose another id", e);
         }

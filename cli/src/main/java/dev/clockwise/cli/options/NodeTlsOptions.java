@@ -34,8 +34,8 @@ public final class NodeTlsOptions {
     /** Returns the node options with these TLS settings applied, if any were specified. */
     public NodeOptions applyTo(NodeOptions options) {
         if ((certificate == null) != (key == null)) {
-            throw new CliException("--nodes-certificate and --nodes-key must be used together (was only "
-                    + (key == null ? "--nodes-certificate" : "--nodes-key") + ")");
+            throw new CliException("--nodes-certificate and --nodes-key must be used together, but only "
+                    + (key == null ? "--nodes-certificate" : "--nodes-key") + " was given");
         }
         PemFiles clientIdentity = certificate == null || key == null ? null : new PemFiles(certificate, key);
         try {

@@ -59,7 +59,7 @@ public final class ReplicationStatus {
 
         /** Returns the remedy, with {@code options} appended to the suggested {@code recover} command. */
         public String remedy(String options) {
-            String recover = "run clockwise recover" + options + " (not needed if the routers use lostKeys: miss)";
+            String recover = "run clockwise recover" + options + " (not needed if the routers use \"lostKeys: miss\")";
             return nodesWithLastCopies.isEmpty()
                     ? recover
                     : "the last copies are on " + (nodesWithLastCopies.size() == 1 ? "node " : "nodes ")

@@ -80,7 +80,7 @@ public record RouterRegistration(String adminUrl, String topology) {
     public static Optional<TopologyLocation> findTopology(Terminal terminal) {
         List<TopologyLocation> served = findAll().stream()
                 .map(RouterRegistration::topology)
-                .filter(name -> !name.isEmpty())
+                .filter(location -> !location.isEmpty())
                 .distinct()
                 .sorted()
                 .map(TopologyLocation::new)
@@ -90,7 +90,7 @@ public record RouterRegistration(String adminUrl, String topology) {
                     + Formatting.list(
                             served.stream().map(TopologyLocation::toString).toList(), 5) + "): select one with -t");
         }
-        served.forEach(name -> terminal.printErr("using " + name + ", which clockwise up serves"));
+        served.forEach(location -> terminal.printErr("using " + location + ", which clockwise up serves"));
         return served.stream().findFirst();
     }
 

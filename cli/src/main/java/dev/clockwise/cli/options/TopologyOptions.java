@@ -62,9 +62,9 @@ public final class TopologyOptions {
     @Option(
             names = PLACEMENT,
             paramLabel = "TYPE",
-            description = "Placement for --nodes, such as \"{ type: slots, bits: 18 }\". Without options, the name of a"
-                    + " type or dialect is enough, such as slots or twemproxy-ketama (default ring). The type"
-                    + " lesson is the ring from the web page's tutorial. With plan -t, sets the new placement.")
+            description = "Placement for --nodes, such as \"{ type: slots, bits: 18 }\". Without options, the name of"
+                    + " a type or dialect is enough, such as slots or twemproxy-ketama (default ring). The type"
+                    + " \"lesson\" is the ring from the web page's tutorial. With plan -t, sets the new placement.")
     private @Nullable String placement;
 
     /** Returns whether any of these options was specified. */
@@ -140,7 +140,7 @@ public final class TopologyOptions {
      * Reads the topology before a change. With {@code -t}, {@code --placement} describes the change and is not applied
      * here.
      */
-    public NamedTopology readBefore(Terminal terminal) {
+    public NamedTopology readBeforeChange(Terminal terminal) {
         return BusyIndicator.run(terminal, "reading the topology", () -> read(terminal, true));
     }
 
@@ -149,10 +149,10 @@ public final class TopologyOptions {
             throw new CliException("-t and --nodes are mutually exclusive");
         }
         if (nodes == null && points != null) {
-            throw new CliException("--points requires --nodes: in a topology file, set points under placement");
+            throw new CliException("--points requires --nodes: in a topology file, set the \"placement.points\" field");
         }
         if (nodes == null && placement != null && !(placementIsTarget && location != null)) {
-            throw new CliException("--placement requires --nodes: in a topology file, set the placement field");
+            throw new CliException("--placement requires --nodes: in a topology file, set the \"placement\" field");
         }
         if (location != null) {
             return NamedTopology.read(location);
@@ -184,12 +184,13 @@ public final class TopologyOptions {
     }
 
     /**
-     * Rejects a rule whose points or slots must be listed in a file. They cannot be generated for a dialect, because
-     * they would not match the other system's assignment.
+     * Rejects a rule whose points or slots must be listed in a file. For a dialect (a placement that reproduces another
+     * system's hashing), generated points would not match that system's assignment.
      */
     private static void rejectIfExplicitPointsRequired(PlacementRule rule, String reason) {
-        boolean planned = !(rule instanceof DialectRule) && Planner.of(rule).isPresent();
-        if (rule.spaceOfGivenPoints().isPresent() && !planned) {
+        boolean canGeneratePoints =
+                !(rule instanceof DialectRule) && Planner.of(rule).isPresent();
+        if (rule.spaceOfGivenPoints().isPresent() && !canGeneratePoints) {
             String field = TopologyDocument.pointField(rule).orElse("points");
             throw new CliException(PLACEMENT + " " + rule.type() + " requires each node to list its " + field + ", and "
                     + reason + ": use a file that lists them, or a placement that assigns them automatically, such as "

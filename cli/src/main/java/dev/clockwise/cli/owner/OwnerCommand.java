@@ -58,7 +58,7 @@ public final class OwnerCommand implements Callable<Integer> {
     @Option(
             names = "--at",
             description = "Treat the arguments as hash positions (decimal, or hexadecimal with 0x) instead of keys.")
-    private boolean positions;
+    private boolean argumentsArePositions;
 
     @Parameters(paramLabel = "KEY", description = "The keys to look up (default: read from standard input).")
     private List<String> keys = List.of();
@@ -73,13 +73,13 @@ public final class OwnerCommand implements Callable<Integer> {
         int nodesPerKey = copies.orReplicasOf(placement.topology());
         warnIfTooFewNodes(placement.topology(), nodesPerKey);
         try (OwnerPrinter printer = new OwnerPrinter(placement, nodesPerKey)) {
-            if (positions) {
+            if (argumentsArePositions) {
                 lookUpPositions(placement, nodesPerKey).forEach(printer::print);
             } else if (keys.isEmpty()) {
                 readKeys(printer);
             } else {
                 if (keys.equals(List.of("-")) && !raw.isGiven()) {
-                    terminal.warn("warning: - is treated as a key: to read standard input, omit the key arguments");
+                    terminal.warn("warning: \"-\" is treated as a key: to read standard input, omit the key arguments");
                 }
                 KeyArguments.forEach(keys, printer);
             }
@@ -117,7 +117,7 @@ public final class OwnerCommand implements Callable<Integer> {
     private final class OwnerPrinter implements KeyReader.Sink, AutoCloseable {
         private final Placement placement;
         private final int nodesPerKey;
-        private final OwnerText text =
+        private final OwnerText textPrinter =
                 new OwnerText(terminal.out(), TsvEscaping.of(raw.isGiven(), terminal.stdoutIsTty()));
         private final @Nullable Json jsonLines = json ? new Json(terminal.out()) : null;
         private final Node[] owners = new Node[KeyBatch.MAX_KEYS];
@@ -134,8 +134,8 @@ public final class OwnerCommand implements Callable<Integer> {
         }
 
         /**
-         * Allocation-free fast path for text output with one owner per key. Does all lookups before printing so that
-         * their cache misses overlap.
+         * Prints the owners of a batch of keys. Text output with one owner per key takes an allocation-free path, which
+         * does all lookups before printing so that their CPU cache misses overlap.
          */
         @Override
         public void acceptBatch(KeyBatch batch) {
@@ -147,13 +147,13 @@ public final class OwnerCommand implements Callable<Integer> {
                 owners[i] = placement.owner(batch.bytes(), batch.offset(i), batch.length(i));
                 sawKeyWithoutOwner |= owners[i].isNone();
             }
-            text.print(batch, owners);
+            textPrinter.print(batch, owners);
         }
 
         void print(OwnerReport report) {
             sawKeyWithoutOwner |= report.owners().isEmpty();
             if (jsonLines == null) {
-                text.print(report);
+                textPrinter.print(report);
             } else {
                 jsonLines.object(
                         () -> report.write(jsonLines, placement.keyHash().space()));

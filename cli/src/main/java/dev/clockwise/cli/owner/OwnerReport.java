@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the buffer containing the key or, with {@code --at}, the position argument
  * @param position the key's hash position; null if the placement does not use positions
  */
-@SuppressWarnings("ArrayRecordComponent") // keys are not copied
+@SuppressWarnings("ArrayRecordComponent") // the array component avoids copying each key
 record OwnerReport(
         byte[] bytes,
         int offset,

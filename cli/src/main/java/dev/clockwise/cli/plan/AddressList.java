@@ -53,7 +53,9 @@ final class AddressList {
         return settings;
     }
 
-    /** Splits the text into the longest node id at its start and everything after that id's equals sign. */
+    /**
+     * Splits {@code ID=REST}, choosing the longest ID that is a node in the topology. Returns empty if no node matches.
+     */
     private static Optional<Setting> splitLeadingId(String text, Topology topology) {
         for (int equals = text.lastIndexOf('='); equals > 0; equals = text.lastIndexOf('=', equals - 1)) {
             String name = text.substring(0, equals);
@@ -78,7 +80,7 @@ final class AddressList {
         if (!parts.matches() || parts.group(2).indexOf('@') < 0) {
             return address;
         }
-        terminal.printErr("note: @ in the credentials of node \"" + id + "\" was encoded as %40");
+        terminal.printErr("note: \"@\" in the credentials of node \"" + id + "\" was encoded as \"%40\"");
         return parts.group(1) + parts.group(2).replace("@", "%40") + parts.group(3);
     }
 }

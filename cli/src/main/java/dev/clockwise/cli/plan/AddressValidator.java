@@ -16,12 +16,12 @@ public final class AddressValidator {
     private AddressValidator() {}
 
     /** Rejects the address {@code embedded} in ZooKeeper and etcd, because routers support it only in files. */
-    public static void requireSupportedBy(TopologyLocation store, Topology topology) {
+    public static void requireEmbeddedOnlyInFile(TopologyLocation store, Topology topology) {
         for (Node node : topology.nodes()) {
             if (store.file() == null && isEmbedded(node)) {
-                throw new CliException(
-                        "the address embedded is supported only in a topology file (was " + store + "): give node "
-                                + node.quotedId() + " an address such as redis://HOST:PORT; nothing was written");
+                throw new CliException("the address \"embedded\" is supported only in a topology file, not in " + store
+                        + ": set the address of node " + node.quotedId()
+                        + " to redis://HOST:PORT; nothing was written");
             }
         }
     }
@@ -30,22 +30,22 @@ public final class AddressValidator {
      * Rejects a change that introduces missing or invalid addresses. A missing address is rejected only if every node
      * had an address before, and an invalid one only if all previous addresses were valid Redis addresses.
      */
-    public static void requireStillValid(Topology before, Topology after) {
+    public static void rejectNewInvalidAddresses(Topology before, Topology after) {
         if (before.nodes().isEmpty() || before.nodes().stream().anyMatch(node -> node.address() == null)) {
             return;
         }
         boolean allRedis =
-                before.nodes().stream().allMatch(node -> findProblem(node).isEmpty());
+                before.nodes().stream().allMatch(node -> adviceIfInvalid(node).isEmpty());
         for (Node node : after.nodes()) {
             if (node.address() == null) {
                 throw new CliException("node " + node.quotedId()
                         + " has no address, but all existing nodes do: set its address, or add --force if its id"
                         + " is its address; nothing was written");
             }
-            Optional<String> problem = allRedis ? findProblem(node) : Optional.empty();
-            if (problem.isPresent()) {
+            Optional<String> advice = allRedis ? adviceIfInvalid(node) : Optional.empty();
+            if (advice.isPresent()) {
                 throw new CliException("routers would reject the address of node " + node.quotedId() + ": "
-                        + problem.get() + ", or add --force; nothing was written");
+                        + advice.get() + ", or add --force; nothing was written");
             }
         }
     }
@@ -54,8 +54,9 @@ public final class AddressValidator {
     static void requireDistinct(Topology topology) {
         Map<String, Node> byServer = new HashMap<>();
         for (Node node : topology.nodes()) {
-            boolean hasServer =
-                    node.isActive() && !isEmbedded(node) && findProblem(node).isEmpty();
+            boolean hasServer = node.isActive()
+                    && !isEmbedded(node)
+                    && adviceIfInvalid(node).isEmpty();
             Node duplicate = hasServer ? byServer.putIfAbsent(MovingKeys.server(node), node) : null;
             if (duplicate != null) {
                 throw new CliException("nodes " + duplicate.quotedId() + " and " + node.quotedId()
@@ -70,7 +71,7 @@ public final class AddressValidator {
     }
 
     /** Returns advice on fixing the node's address if routers would reject it. */
-    private static Optional<String> findProblem(Node node) {
+    private static Optional<String> adviceIfInvalid(Node node) {
         try {
             var unused = NodeAddress.of(node);
             return Optional.empty();
@@ -81,7 +82,7 @@ public final class AddressValidator {
                     : Optional.of(
                             hasBadCredentials
                                     ? NodeAddress.ENCODING_HINT
-                                    : "write redis://HOST:PORT or rediss://HOST:PORT");
+                                    : "use the format redis://HOST:PORT or rediss://HOST:PORT");
         }
     }
 }

@@ -49,12 +49,13 @@ final class ApplyOptions {
         }
         Path file = location.file();
         if (file != null && !Files.isRegularFile(file)) {
-            throw error("--apply requires a regular file (was " + file + "): specify one, or use --save FILE");
+            throw error("--apply requires a regular file, and " + file
+                    + " is not one: specify a regular file, or use --save FILE");
         }
         if (after.topology().nodes().stream().noneMatch(Node::isActive)) {
             throw error("--apply would leave no node with a weight above 0: keep or add at least one");
         }
-        AddressValidator.requireSupportedBy(location, after.topology());
+        AddressValidator.requireEmbeddedOnlyInFile(location, after.topology());
         TopologyPublisher.requireNoActiveMove(before, force);
         TopologyPublisher.requireNoMoveIn(after);
         if (before.replication().isPresent()) {
@@ -73,7 +74,7 @@ final class ApplyOptions {
             TopologyPublisher publisher = new TopologyPublisher(location, source);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
-                AddressValidator.requireStillValid(before.topology(), after.topology());
+                AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
             }
             publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);
         }

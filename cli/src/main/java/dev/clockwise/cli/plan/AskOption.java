@@ -33,7 +33,7 @@ public final class AskOption {
                     + " none (default: the CLOCKWISE_ASK environment variable, or all).")
     private String scope = "all";
 
-    /** Queries the permitted target nodes for stale values. */
+    /** Scans the nodes that gain keys for stale values, skipping the nodes that {@code --ask} excludes. */
     public StaleValues findStaleValues(Movement movement, long version) {
         if (!List.of("all", "loopback", "none").contains(scope)) {
             throw new CliException(
@@ -42,7 +42,7 @@ public final class AskOption {
         List<Node> targets = movement.flows().stream()
                 .map(Flow::to)
                 .distinct()
-                .filter(this::mayQuery)
+                .filter(this::shouldQuery)
                 .toList();
         // Probe with plain sockets first, to avoid starting the Redis client if no node is reachable.
         Map<Node, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ public final class AskOption {
                         .toList());
     }
 
-    private boolean mayQuery(Node node) {
+    private boolean shouldQuery(Node node) {
         if (scope.equals("none") || node.address() == null) {
             return false;
         }
@@ -106,9 +106,9 @@ public final class AskOption {
                     applied
                             ? "note: the change has been applied, so these stale values are being served:"
                                     + " see docs/reference/audit.md"
-                            : "note: if the current owners have lost these keys, keep them, because they"
-                                    + " are the only copies. Otherwise, run clockwise audit --remove before the"
-                                    + " change, and empty any server that you add (docs/reference/audit.md)");
+                            : "note: if the current owners have lost these keys, do not delete the values,"
+                                    + " because they are the only copies. Otherwise, run clockwise audit --remove"
+                                    + " before the change, and empty any server that you add (docs/reference/audit.md)");
         }
         if (!staleValues.unchecked().isEmpty()) {
             terminal.printErr(

@@ -60,8 +60,8 @@ public final class ChangeOptions {
     @Option(
             names = {ADDRESS, "--replace"},
             paramLabel = "ID=ADDRESS",
-            description = "Set the addresses of new or existing nodes (comma-separated). An existing node"
-                    + " keeps its keys, and move copies them to the new server. The address embedded makes"
+            description = "Set the addresses of new or existing nodes (comma-separated). An existing node keeps its"
+                    + " keys, and clockwise move copies them to the new server. The address \"embedded\" makes"
                     + " clockwise up start a server.")
     private List<String> addresses = List.of();
 
@@ -81,14 +81,14 @@ public final class ChangeOptions {
                     "the topology has reached the maximum epoch, " + topology.epoch() + ", and cannot be changed: "
                             + Formatting.resetInstructions("epoch and version in " + before.name()));
         }
-        Topology placed = rule == null || rule.equals(topology.rule()) ? topology : withRule(rule, topology);
-        Topology changed = applyNodeChanges(placed, terminal);
+        Topology withNewRule = rule == null || rule.equals(topology.rule()) ? topology : withRule(rule, topology);
+        Topology changed = applyNodeChanges(withNewRule, terminal);
         if (changed.withEpoch(topology.epoch()).equals(topology)) {
             return before;
         }
         Topology next = changed.withEpoch(topology.nextEpoch());
         Optional<Planner> planner = Planner.of(next.rule());
-        Topology from = placed.rule().equals(topology.rule()) ? topology : Topology.of(next.rule());
+        Topology from = withNewRule.rule().equals(topology.rule()) ? topology : Topology.of(next.rule());
         Topology planned = planner.isEmpty()
                 ? next
                 : BusyIndicator.run(terminal, "planning", () -> planner.get().plan(from, next));
@@ -99,19 +99,19 @@ public final class ChangeOptions {
     public WeightChange toClusterChange() {
         return new WeightChange(
                 parseWeights("--add", added),
-                items("--remove", removed)
+                splitLists("--remove", removed)
                         .map(item -> ClusterOptions.requireHostAndPort("--remove", item))
                         .toList(),
                 parseWeights("--weight", weights));
     }
 
-    private static Stream<String> items(String option, List<String> lists) {
+    private static Stream<String> splitLists(String option, List<String> lists) {
         return lists.stream().flatMap(list -> NodeLists.split(option, list).stream());
     }
 
     private static Map<String, BigDecimal> parseWeights(String option, List<String> lists) {
         List<Node> nodes = new ArrayList<>();
-        for (String item : items(option, lists).toList()) {
+        for (String item : splitLists(option, lists).toList()) {
             int equals = item.contains("@") ? -1 : item.lastIndexOf('=');
             Node node = Node.of(ClusterOptions.requireHostAndPort(
                     option, equals < 0 ? item : item.substring(0, equals).strip()));
@@ -145,26 +145,26 @@ public final class ChangeOptions {
     }
 
     private Topology applyNodeChanges(Topology topology, Terminal terminal) {
-        List<Node> joiners = NodeLists.parseNewNodes("--add", added, topology);
-        List<String> leavers = NodeLists.parseNames("--remove", removed, topology);
-        requireDistinct("--add", joiners.stream().map(Node::id));
-        requireDistinct("--remove", leavers.stream());
+        List<Node> addedNodes = NodeLists.parseNewNodes("--add", added, topology);
+        List<String> removedIds = NodeLists.parseNames("--remove", removed, topology);
+        requireDistinct("--add", addedNodes.stream().map(Node::id));
+        requireDistinct("--remove", removedIds.stream());
         Topology next = topology;
-        for (Node joiner : joiners) {
-            if (leavers.contains(joiner.id())) {
-                throw new CliException("node \"" + joiner.id()
+        for (Node addedNode : addedNodes) {
+            if (removedIds.contains(addedNode.id())) {
+                throw new CliException("node \"" + addedNode.id()
                         + "\" is in both --add and --remove: to modify it, use --weight, --zone or --address");
             }
         }
-        for (String id : leavers) {
+        for (String id : removedIds) {
             next = next.minus(TopologyOptions.requireNode(next, "--remove", id).id());
         }
-        for (Node joiner : joiners) {
-            if (next.node(joiner.id()).isPresent()) {
-                throw new CliException("--add: node \"" + joiner.id()
+        for (Node addedNode : addedNodes) {
+            if (next.node(addedNode.id()).isPresent()) {
+                throw new CliException("--add: node \"" + addedNode.id()
                         + "\" is already in the topology; to modify it, use --weight, --zone or --address");
             }
-            next = next.plus(Listing.joining(joiner, next));
+            next = next.plus(Listing.joining(addedNode, next));
         }
         next = applySettings(
                 next,

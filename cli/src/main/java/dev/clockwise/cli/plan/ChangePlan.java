@@ -33,11 +33,11 @@ public final class ChangePlan {
         return of(before, after, (movement, version) -> StaleValues.NONE, terminal);
     }
 
-    /** Computes the plan for a move that is replicated before or after the change, without contacting any node. */
+    /** Computes the plan for a move in which the old or the new topology is replicated, without contacting any node. */
     public static ChangePlan ofReplication(NamedTopology before, NamedTopology after, Terminal terminal) {
-        CopyChange.ReplicationFactors copies = new CopyChange.ReplicationFactors(
+        CopyChange.ReplicationFactors factors = new CopyChange.ReplicationFactors(
                 before.revision().storedReplicas(), after.topology().replicas(), true);
-        return of(before, after, copies, (movement, version) -> StaleValues.NONE, terminal);
+        return of(before, after, factors, (movement, version) -> StaleValues.NONE, terminal);
     }
 
     /** Computes the plan and checks the target nodes for stale values. */
@@ -57,21 +57,21 @@ public final class ChangePlan {
     private static ChangePlan of(
             NamedTopology before,
             NamedTopology after,
-            CopyChange.ReplicationFactors copies,
+            CopyChange.ReplicationFactors factors,
             BiFunction<Movement, Long, StaleValues> staleValueCheck,
             Terminal terminal) {
         return BusyIndicator.run(terminal, "computing the movement", () -> {
-            Movement movement = movement(Placement.of(before.topology()), Placement.of(after.topology()));
+            Movement movement = computeMovement(Placement.of(before.topology()), Placement.of(after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
             return new ChangePlan(analysis.report(
                     before,
                     after,
-                    copies,
+                    factors,
                     staleValueCheck.apply(movement, before.revision().version())));
         });
     }
 
-    private static Movement movement(Placement before, Placement after) {
+    private static Movement computeMovement(Placement before, Placement after) {
         if (Movement.bestMethod(before, after) != Method.COUNTED) {
             return Movement.of(before, after);
         }

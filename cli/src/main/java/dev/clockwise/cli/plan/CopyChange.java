@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The copies of keys that a topology change creates, keeps and drops.
  *
  * @param before the replication factor before the change
- * @param method exact if both placements consist of comparable hash ranges; otherwise counted on sample keys
+ * @param method exact if both placements consist of comparable hash ranges; otherwise estimated from sample keys
  */
 record CopyChange(int before, CopyMovement movement, Method method) {
 
@@ -29,8 +29,8 @@ record CopyChange(int before, CopyMovement movement, Method method) {
     record ReplicationFactors(int before, int after, boolean stored) {
 
         /**
-         * Uses the actual replication factor if either revision is replicated, and otherwise the new topology's
-         * {@code replicas} for both sides.
+         * Returns the factors for a change. If neither revision is replicated, the new topology's {@code replicas} is
+         * used for both sides.
          */
         static ReplicationFactors of(Revision before, Revision after) {
             int replicas = after.topology().replicas();
@@ -40,8 +40,9 @@ record CopyChange(int before, CopyMovement movement, Method method) {
     }
 
     /**
-     * Computes the change, or returns null if keys have only one copy. Also returns null if sampling would be needed
-     * but no stored copies can change.
+     * Computes the change. Returns null if keys have only one copy. To avoid needless sampling, also returns null if
+     * there is no exact method and either the routers do not replicate or the placement and replication factor are
+     * unchanged.
      */
     static @Nullable CopyChange of(Movement movement, ReplicationFactors factors) {
         Placement before = movement.before();

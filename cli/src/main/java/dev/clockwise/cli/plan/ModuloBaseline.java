@@ -16,7 +16,7 @@ final class ModuloBaseline {
     /** The modulo placement of one topology. */
     private static final class ModuloTable {
         private final Partition partition;
-        /** The owner index of each cell. A node id has the same index before and after the change. */
+        /** The owner index of each cell (modulo bucket). A node id has the same index before and after the change. */
         private final int[] owners;
 
         ModuloTable(ModuloRule rule, Topology topology, Map<String, Integer> indexById) {

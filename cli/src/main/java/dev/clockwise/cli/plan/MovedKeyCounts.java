@@ -21,9 +21,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many of the user's keys a topology change moves, by source and target node.
+ * Counts of the keys from {@code --keys} that a topology change moves, by source and target node.
  *
- * @param movement the movement counted on these keys
+ * @param movement the movement of these keys
  * @param movedByModulo how many would move with modulo hashing over the same nodes; null if modulo cannot represent the
  *     weights
  * @param keys the total number of keys
@@ -50,7 +50,10 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
         return counter.counts();
     }
 
-    /** A moved key with its input block number, which restores input order when threads are merged. */
+    /**
+     * A moved key and the number of its input block, which is used to restore input order when per-thread results are
+     * merged.
+     */
     private record Example(long block, String text) {}
 
     private static final class Counter implements KeyReader.Counter<Counter> {
@@ -100,7 +103,7 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
                     .clear();
         }
 
-        /** Does all lookups before counting so that their cache misses overlap. */
+        /** Counts a batch of keys. All lookups are done first so that their CPU cache misses overlap. */
         @Override
         public void acceptBatch(KeyBatch batch) {
             byte[] bytes = batch.bytes();
@@ -142,17 +145,17 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
         }
     }
 
-    /** Returns the number of moved keys for each {@link #pair} of nodes. */
-    Map<List<String>, Long> byPair() {
+    /** Returns the number of moved keys for each {@link #nodePair} of nodes. */
+    Map<List<String>, Long> byNodePair() {
         Map<List<String>, Long> counts = new HashMap<>();
         for (Flow flow : movement.flows()) {
-            counts.put(pair(flow), count(flow));
+            counts.put(nodePair(flow), count(flow));
         }
         return counts;
     }
 
     /** Returns the source and target ids of a flow. */
-    static List<String> pair(Flow flow) {
+    static List<String> nodePair(Flow flow) {
         return List.of(flow.from().id(), flow.to().id());
     }
 

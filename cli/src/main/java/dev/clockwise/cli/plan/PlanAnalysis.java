@@ -31,7 +31,7 @@ final class PlanAnalysis {
     }
 
     PlanReport report(
-            NamedTopology before, NamedTopology after, CopyChange.ReplicationFactors copies, StaleValues staleValues) {
+            NamedTopology before, NamedTopology after, CopyChange.ReplicationFactors factors, StaleValues staleValues) {
         return new PlanReport(
                 new Side(before.name(), before.topology(), Balance.of(movement.before())),
                 new Side(after.name(), after.topology(), Balance.of(movement.after())),
@@ -46,7 +46,7 @@ final class PlanAnalysis {
                 flows(),
                 movement.arcs().size(),
                 movement.arcs().stream().filter(Arc::isMoved).count(),
-                CopyChange.of(movement, copies),
+                CopyChange.of(movement, factors),
                 counts == null ? 0 : counts.keys(),
                 counts == null ? List.of() : counts.examples(),
                 staleValues,
@@ -54,10 +54,10 @@ final class PlanAnalysis {
     }
 
     private List<CountedFlow> flows() {
-        Map<List<String>, Long> byPair = counts == null ? Map.of() : counts.byPair();
+        Map<List<String>, Long> byPair = counts == null ? Map.of() : counts.byNodePair();
         List<CountedFlow> flows = new ArrayList<>();
         for (Flow flow : movement.flows()) {
-            Long keys = counts == null ? null : byPair.getOrDefault(MovedKeyCounts.pair(flow), 0L);
+            Long keys = counts == null ? null : byPair.getOrDefault(MovedKeyCounts.nodePair(flow), 0L);
             flows.add(new CountedFlow(flow.from(), flow.to(), new Amount(flow.share(), keys)));
         }
         return flows;
@@ -67,15 +67,15 @@ final class PlanAnalysis {
         if (!hasOwners(movement.after()) && hasOwners(movement.before())) {
             return "warning: no node with a positive weight remains, so no key has an owner";
         }
-        return movement.needless().isZero() ? null : needlessWarning();
+        return movement.needless().isZero() ? null : needlessMovementWarning();
     }
 
     private static boolean hasOwners(Placement placement) {
         return !placement.ownership().nodes().isEmpty();
     }
 
-    private String needlessWarning() {
-        String keys = counts == null ? "" : ", " + Formatting.count(counts.needless()) + " of the keys counted";
+    private String needlessMovementWarning() {
+        String keys = counts == null ? "" : "; " + Formatting.count(counts.needless()) + " of your keys";
         return "warning: " + Formatting.percent(movement.needless())
                 + " of keys move between nodes that did not change (" + movement.method() + keys + "): "
                 + explainNeedlessMovement();

@@ -61,12 +61,14 @@ import picocli.CommandLine.Spec;
             "  clockwise plan -t examples/tokens.yaml --add cache-5 --save next.yaml",
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
-            "Exits with 1 if keys would move between unchanged nodes or no node would own keys; the former is applied only with --force, and the latter never. With --apply, exit code 0 means that the new topology is stored."
+            "Exits with 1 if keys would move between unchanged nodes (applying such a change requires"
+                    + " --force) or if no node would own keys (such a change cannot be applied). With --apply,"
+                    + " exit code 0 means that the new topology is stored."
         })
 public final class PlanCommand extends ReportCommand {
 
-    /** One message for each file written. */
-    private final List<String> writeMessages = new ArrayList<>();
+    /** Messages about the files and the topology that were written, printed after the report. */
+    private final List<String> resultMessages = new ArrayList<>();
 
     /** The load forecast; null without {@code --admin}. */
     private @Nullable LoadForecast forecast;
@@ -159,7 +161,7 @@ public final class PlanCommand extends ReportCommand {
             suggestMove(before.revision(), after.topology(), report);
             return finish(report);
         } catch (CliException e) {
-            writeMessages.forEach(terminal::printErr); // report the files written before the failure
+            resultMessages.forEach(terminal::printErr); // report the files written before the failure
             throw e;
         }
     }
@@ -169,8 +171,8 @@ public final class PlanCommand extends ReportCommand {
             return;
         }
         if (before.state() != Revision.State.PLAIN) {
-            terminal.printErr("note: a move is in progress (version " + before.version() + " is "
-                    + before.state().word() + "); this plan starts from the topology before that move");
+            terminal.printErr("note: a move is in progress (version " + before.version() + " has state \""
+                    + before.state().word() + "\"); this plan starts from the topology before that move");
         } else if (!json
                 && (after.replicas() == 1 || before.storedReplicas() > 1)
                 && (!report.flows().isEmpty()
@@ -192,7 +194,7 @@ public final class PlanCommand extends ReportCommand {
     private PlanReport planAndWrite(NamedTopology before, NamedTopology after) {
         int requestedCopies = copies.orReplicasOf(after.topology());
         CopyChange.ReplicationFactors factors = CopyChange.ReplicationFactors.of(before.revision(), after.revision());
-        CopyChange.ReplicationFactors reportedCopies = requestedCopies == factors.after()
+        CopyChange.ReplicationFactors reportedFactors = requestedCopies == factors.after()
                 ? factors
                 : new CopyChange.ReplicationFactors(requestedCopies, requestedCopies, false);
         Placement from = TopologyOptions.buildPlacement(terminal, before.topology());
@@ -220,7 +222,7 @@ public final class PlanCommand extends ReportCommand {
                                     () -> askOption.findStaleValues(
                                             movement, before.revision().version()));
             PlanReport report = BusyIndicator.run(
-                    terminal, "computing shares", () -> analysis.report(before, after, reportedCopies, staleValues));
+                    terminal, "computing shares", () -> analysis.report(before, after, reportedFactors, staleValues));
             writeOutputs(files, report, movement, after.revision());
             if (applyOptions.shouldApply(report)) {
                 applyOptions.apply(
@@ -228,20 +230,19 @@ public final class PlanCommand extends ReportCommand {
                         before.revision(),
                         after.revision(),
                         TopologyPublisher.commandLineForHistory(spec),
-                        writeMessages::add);
+                        resultMessages::add);
             }
             files.commit();
-            recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.moved(), "cold key"));
+            recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.moved(), "moved key"));
             recordWritten(htmlFile, "the page");
-            recordWritten(
-                    saveFile, "the topology of version " + after.revision().version());
+            recordWritten(saveFile, "topology version " + after.revision().version());
             return report;
         }
     }
 
     private void recordWritten(@Nullable Path file, String description) {
         if (file != null) {
-            writeMessages.add("wrote " + description + " to " + file);
+            resultMessages.add("wrote " + description + " to " + file);
         }
     }
 
@@ -250,7 +251,7 @@ public final class PlanCommand extends ReportCommand {
             if (json) {
                 Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slotTransfers, out));
                 terminal.out().flush();
-                writeMessages.forEach(terminal::printErr);
+                resultMessages.forEach(terminal::printErr);
             } else {
                 if (slotTransfers != null) {
                     SlotRanges.print(slotTransfers, terminal);
@@ -260,11 +261,11 @@ public final class PlanCommand extends ReportCommand {
                     terminal.println();
                     forecast.print(terminal);
                 }
-                writeMessages.forEach(terminal::println);
+                resultMessages.forEach(terminal::println);
                 terminal.out().flush();
             }
         } catch (Output.BrokenPipeException e) {
-            writeMessages.forEach(
+            resultMessages.forEach(
                     terminal::printErr); // continue, so that the exit code still shows whether the plan was applied
         }
     }
@@ -329,7 +330,7 @@ public final class PlanCommand extends ReportCommand {
                 throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
                         + " --remove, --weight, --zone or --address, or -t with --placement");
             }
-            return topology.readBefore(terminal);
+            return topology.readBeforeChange(terminal);
         }
         if (topology.isGiven() || !changeOptions.isEmpty() || documents.size() != 2) {
             throw new CliException(

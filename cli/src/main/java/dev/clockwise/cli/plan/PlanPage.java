@@ -43,18 +43,18 @@ final class PlanPage {
         tables.put("How much moves", movementTable());
         tables.put("Before and after", beforeAfterTable());
         if (!report.flows().isEmpty()) {
-            tables.put("From where to where", PlanTables.flows(report));
+            tables.put("Movement between nodes", PlanTables.flowsTable(report));
         }
         tables.put("What changes", listTable("CHANGE", report.changes().descriptions()));
         CopyChange copies = report.copies();
         if (copies != null) {
             tables.put(
                     PlanTables.copiesTitle(copies),
-                    PlanTables.copies(copies).addNote(PlanTables.copiesSummary(copies)));
+                    PlanTables.copiesTable(copies).addNote(PlanTables.copiesSummary(copies)));
         }
         if (!report.movedKeyExamples().isEmpty()) {
             tables.put(
-                    "Cold after the change",
+                    "Keys that move",
                     listTable("KEY", report.movedKeyExamples())
                             .addNote(PlanTables.omittedKeysNote(report).strip()));
         }

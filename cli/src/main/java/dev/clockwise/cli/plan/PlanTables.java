@@ -17,7 +17,7 @@ final class PlanTables {
     private PlanTables() {}
 
     /** Returns a table of the largest flows. The report must have at least one flow. */
-    static TextTable flows(PlanReport report) {
+    static TextTable flowsTable(PlanReport report) {
         List<CountedFlow> flows = report.flows();
         TextTable table = report.keys() == 0
                 ? new TextTable("FROM", "TO", ">SHARE", "")
@@ -42,7 +42,9 @@ final class PlanTables {
     }
 
     private static String omittedRowsNote(int total, String noun) {
-        return total > MAX_ROWS ? "… and " + Formatting.plural(total - MAX_ROWS, noun) + " (--json lists all)" : "";
+        return total > MAX_ROWS
+                ? "… and " + Formatting.plural(total - MAX_ROWS, noun) + " (use --json for the full list)"
+                : "";
     }
 
     /** Describes how many arcs change owner, or returns an empty string if the placement has no arcs. */
@@ -64,13 +66,13 @@ final class PlanTables {
                 + copies.dropped().toPercent(1) + " dropped (" + change.method() + "; one copy of every key is 100 %)";
     }
 
-    static TextTable copies(CopyChange change) {
+    static TextTable copiesTable(CopyChange change) {
         TextTable table = new TextTable("NODE", ">CREATED", ">KEPT", ">DROPPED");
         int changedNodes = 0;
         for (CopyMovement.NodeCopies nodeCopies : change.movement().nodes()) {
-            boolean touched =
+            boolean changed =
                     !nodeCopies.created().isZero() || !nodeCopies.dropped().isZero();
-            if (touched && changedNodes++ < MAX_ROWS) {
+            if (changed && changedNodes++ < MAX_ROWS) {
                 table.addRow(
                         Formatting.id(nodeCopies.node()),
                         nodeCopies.created().toPercent(2),
@@ -85,6 +87,6 @@ final class PlanTables {
     static String omittedKeysNote(PlanReport report) {
         long omitted = Objects.requireNonNullElse(report.moved().keys(), 0L)
                 - report.movedKeyExamples().size();
-        return omitted > 0 ? " and " + Formatting.count(omitted) + " more (--cold FILE lists all)" : "";
+        return omitted > 0 ? " and " + Formatting.count(omitted) + " more (use --cold FILE for the full list)" : "";
     }
 }

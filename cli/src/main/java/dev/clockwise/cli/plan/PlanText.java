@@ -36,7 +36,7 @@ final class PlanText {
         } else {
             printMovedShare();
             terminal.println();
-            PlanTables.flows(report).print(terminal);
+            PlanTables.flowsTable(report).print(terminal);
             terminal.println();
         }
         if (report.arcs() > 0) {
@@ -46,7 +46,7 @@ final class PlanText {
         printCopies();
         if (!report.movedKeyExamples().isEmpty()) {
             terminal.println();
-            terminal.println("Cold after the change: " + String.join(", ", report.movedKeyExamples())
+            terminal.println("Keys that move: " + String.join(", ", report.movedKeyExamples())
                     + PlanTables.omittedKeysNote(report));
         }
     }
@@ -56,7 +56,7 @@ final class PlanText {
         Side after = report.after();
         String afterName = report.changes().fromOptions() ? "after the change" : after.name();
         terminal.println(Styled.bold(before.name()), details(before), " → ", Styled.bold(afterName), details(after));
-        report.changes().descriptions().forEach(sentence -> terminal.println("  " + sentence));
+        report.changes().descriptions().forEach(description -> terminal.println("  " + description));
     }
 
     private static String details(Side side) {
@@ -109,7 +109,7 @@ final class PlanText {
         if (copies != null) {
             terminal.println();
             terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies));
-            PlanTables.copies(copies).print(terminal);
+            PlanTables.copiesTable(copies).print(terminal);
         }
     }
 }

@@ -111,13 +111,13 @@ final class TopologyChanges {
 
     /** Returns whether a node field is removed only because the new placement does not use it. */
     private boolean isDroppedByRule(Change change) {
-        boolean emptied = change.attribute().equals("points")
+        boolean isUnusedField = change.attribute().equals("points")
                 ? after.rule().spaceOfGivenPoints().isEmpty()
                 : change.to() == null
                         && change.from() != null
                         && !NODE_FIELDS.contains(change.attribute())
                         && !after.rule().attributes().contains(change.attribute());
-        return isRuleChange() && change.subject() != null && emptied;
+        return isRuleChange() && change.subject() != null && isUnusedField;
     }
 
     /** Returns the name of the document field that lists a node's points under this rule. */
@@ -128,7 +128,7 @@ final class TopologyChanges {
     private List<String> describeChanges(boolean willBeWritten) {
         List<String> lines = new ArrayList<>();
         List<Change> listed = allChanges.stream()
-                .filter(change -> !isByPlanner(change) && !isDroppedByRule(change))
+                .filter(change -> !isPlannerAssignment(change) && !isDroppedByRule(change))
                 .toList();
         for (Change change : listed.subList(0, Math.min(MAX_LISTED_CHANGES, listed.size()))) {
             lines.add(describe(change));
@@ -150,12 +150,12 @@ final class TopologyChanges {
             addMissingAddressNote(lines);
         }
         long reassignedNodes = allChanges.stream()
-                .filter(change -> isByPlanner(change) && !isDroppedByRule(change))
+                .filter(change -> isPlannerAssignment(change) && !isDroppedByRule(change))
                 .count();
         if (reassignedNodes > 0) {
-            boolean first = before.rule().spaceOfGivenPoints().isEmpty();
-            lines.add("the planner assigned " + Formatting.plural(reassignedNodes, "node") + (first ? " " : " new ")
-                    + pointFieldName(after.rule()));
+            boolean isFirstAssignment = before.rule().spaceOfGivenPoints().isEmpty();
+            lines.add("the planner assigned" + (isFirstAssignment ? " " : " new ") + pointFieldName(after.rule())
+                    + " to " + Formatting.plural(reassignedNodes, "node"));
         }
         if (allChanges.isEmpty()) {
             lines.add("the topologies are identical");
@@ -171,29 +171,29 @@ final class TopologyChanges {
         if (nodes.isEmpty() || after.nodes().stream().allMatch(node -> node.address() == null)) {
             return;
         }
-        String first = Formatting.truncate(nodes.get(0).id(), 60);
+        String firstId = Formatting.truncate(nodes.get(0).id(), 60);
         String more = nodes.size() == 1 ? "" : " and " + Formatting.plural(nodes.size() - 1, "other node");
-        lines.add("note: " + first + more + (nodes.size() == 1 ? " has" : " have")
+        lines.add("note: " + firstId + more + (nodes.size() == 1 ? " has" : " have")
                 + " no address, so clients will connect to " + (nodes.size() == 1 ? "its id" : "their ids")
-                + ": set one with --address " + first + "=ADDRESS");
+                + ": set one with --address " + firstId + "=ADDRESS");
     }
 
     /** Adds a note for each node field that is dropped because the new placement does not use it. */
     private void addDroppedFieldNotes(List<String> lines) {
-        Map<String, Integer> nodes = new TreeMap<>();
+        Map<String, Integer> nodeCountByField = new TreeMap<>();
         allChanges.stream()
                 .filter(this::isDroppedByRule)
-                .forEach(change -> nodes.merge(change.attribute(), 1, Integer::sum));
+                .forEach(change -> nodeCountByField.merge(change.attribute(), 1, Integer::sum));
         String rule = after.rule().type();
-        nodes.forEach((attribute, count) -> {
+        nodeCountByField.forEach((attribute, count) -> {
             String field = attribute.equals("points") ? pointFieldName(before.rule()) : attribute;
-            lines.add("note: removed the " + field + " field from " + Formatting.plural(count, "node") + ", because "
-                    + rule + " does not use it");
+            lines.add("note: removed the \"" + field + "\" field from " + Formatting.plural(count, "node")
+                    + ", because the " + rule + " placement does not use it");
         });
     }
 
     /** Returns whether the planner made this change. Such changes are summarized in one line. */
-    private boolean isByPlanner(Change change) {
+    private boolean isPlannerAssignment(Change change) {
         return fromOptions && change.attribute().equals("points");
     }
 
@@ -201,7 +201,7 @@ final class TopologyChanges {
         String subject = change.subject() == null ? "the topology" : Formatting.truncate(change.subject(), 60);
         return switch (change.attribute()) {
             case "joined", "left" -> subject + " " + change.attribute();
-            case "points" -> subject + ": " + pointFieldName(after.rule()) + " change";
+            case "points" -> subject + ": " + pointFieldName(after.rule()) + " changed";
             case "rule" -> subject + ": rule " + describeRuleChange(before.rule(), after.rule());
             default -> subject + ": " + change.attribute() + " " + orNone(change.from()) + " → " + orNone(change.to());
         };

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Publishes a topology using compare-and-set. On a conflict, the error describes the concurrent changes. */
 public final class TopologyPublisher {
 
-    private static final int MAX_LISTED = 5;
+    private static final int MAX_LISTED_CHANGES = 5;
 
     /** Matches {@code ID=PASSWORD@HOST}, an address with credentials but no scheme. */
     private static final Pattern CREDENTIALS_WITHOUT_SCHEME =
@@ -64,9 +64,9 @@ public final class TopologyPublisher {
     /** Fails if a move is in progress, unless {@code force} is set, because publishing would cancel the move. */
     public static void requireNoActiveMove(Revision current, boolean force) {
         if (!force && current.state() != Revision.State.PLAIN) {
-            throw new CliException("a move is in progress (version " + current.version() + " is "
+            throw new CliException("a move is in progress (version " + current.version() + " has state \""
                     + current.state().word()
-                    + "): wait for it to finish, run clockwise move --cancel, or add --force to cancel it;"
+                    + "\"): wait for it to finish, run clockwise move --cancel, or add --force to cancel it;"
                     + " nothing was written");
         }
     }
@@ -86,19 +86,19 @@ public final class TopologyPublisher {
     /** Rejects a document that describes a move in progress, because no mover would be running to finish it. */
     public static void requireNoMoveIn(NamedTopology draft) {
         if (draft.revision().state() != Revision.State.PLAIN) {
-            throw new CliException(draft.name() + " must have state: plain (was "
+            throw new CliException(draft.name() + " describes a move in progress (\"state: "
                     + draft.revision().state().word()
-                    + "): remove the fields state, next and deadline; nothing was written");
+                    + "\"): remove the fields \"state\", \"next\" and \"deadline\"; nothing was written");
         }
     }
 
     /** Rejects a draft that is not based on the current version, because it could undo a newer change. */
-    public void requireNextVersion(Revision current, Revision draft, String document) {
+    public void requireNextVersion(Revision current, Revision draft, String documentName) {
         if (draft.version() - 1 != current.version() && !isAlreadyApplied(current, draft.topology())) {
-            throw new CliException(document + " must have version " + (current.version() + 1) + " to follow " + location
-                    + " (was " + draft.version() + ")" + describeChangesSince(draft.version() - 1)
-                    + "; create a new draft, or use topology apply --over " + current.version()
-                    + " if it does not undo a newer change; nothing was written");
+            throw new CliException(documentName + " must have version " + (current.version() + 1)
+                    + ", the next version of " + location + ", but has version " + draft.version()
+                    + describeChangesSince(draft.version() - 1) + "; create a new draft, or use topology apply --over "
+                    + current.version() + " if this draft does not undo a newer change; nothing was written");
         }
     }
 
@@ -157,7 +157,7 @@ public final class TopologyPublisher {
 
     /** Describes the latest changes after a version, such as {@code ; version 5 by ana@ops-1: c joined}. */
     private String describeChangesSince(long version) {
-        long first = Math.max(version, source.current().version() - MAX_LISTED);
+        long first = Math.max(version, source.current().version() - MAX_LISTED_CHANGES);
         StringBuilder text =
                 new StringBuilder(first > version ? "; see clockwise topology history for earlier changes" : "");
         NamedTopology previous = null;
@@ -172,7 +172,7 @@ public final class TopologyPublisher {
                                 new TopologyChanges(previous, named)
                                         .report(false)
                                         .descriptions(),
-                                MAX_LISTED);
+                                MAX_LISTED_CHANGES);
                 text.append("; ")
                         .append(named.name())
                         .append(" by ")

@@ -94,7 +94,7 @@ public final class RebalanceCommand extends ReportCommand {
         return Stream.concat(Stream.of("move", "-t", topology), proposal.weightOptions().stream());
     }
 
-    private @Nullable String command(RebalanceProposal proposal) {
+    private @Nullable String moveCommandLine(RebalanceProposal proposal) {
         return proposal.verdict() != RebalanceProposal.Verdict.WEIGHTS
                 ? null
                 : moveArguments(store.toString(), proposal)
@@ -105,9 +105,9 @@ public final class RebalanceCommand extends ReportCommand {
     private void printText(RebalanceProposal proposal) {
         proposal.forecast().print(terminal);
         terminal.println(proposal.reason());
-        String command = command(proposal);
+        String command = moveCommandLine(proposal);
         if (command != null && !move) {
-            terminal.println("To apply them, add --move, or run: " + command);
+            terminal.println("To apply these weights, add --move, or run: " + command);
         }
     }
 
@@ -118,6 +118,6 @@ public final class RebalanceCommand extends ReportCommand {
                 "moved",
                 () -> out.share(proposal.movement().moved())
                         .text("method", proposal.movement().method().toString()));
-        out.text("command", command(proposal));
+        out.text("command", moveCommandLine(proposal));
     }
 }

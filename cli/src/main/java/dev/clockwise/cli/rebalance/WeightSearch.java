@@ -34,7 +34,10 @@ final class WeightSearch {
 
     private WeightSearch() {}
 
-    /** Returns the movement to the best weights found, which is empty if none improve on the current ones. */
+    /**
+     * Returns the key movement from the current weights to the best weights found. The movement is empty if no better
+     * weights were found.
+     */
     static Movement findBest(Placement current, MeasuredLoad load) {
         Topology before = current.topology();
         Movement best = Movement.of(current, current);

@@ -78,7 +78,7 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         store = store.orLocalDefault(terminal);
         MoveOptions options =
-                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodes(tlsOptions::applyTo);
+                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodeOptions(tlsOptions::applyTo);
         try (TopologySource source =
                 BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision current = source.current();
@@ -118,7 +118,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @SuppressWarnings("try") // the signal handler only needs to stay open
     private int recover(TopologySource source, MoveOptions options, RecoveryLoss loss) {
         MoveProgress progress = MoveProgress.forReplicated(terminal);
-        try (Mover mover = Mover.open(source, options.withProgress(progress));
+        try (Mover mover = Mover.open(source, options.withListener(progress));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             MoveOutcome outcome;
             try (progress) {

@@ -27,7 +27,7 @@ final class RecoverText {
             terminal.println(Styled.bold("Nothing to recover. "), ReplicationStatus.summary(current));
             return;
         }
-        TextTable table = new TextTable("NODE", "WHAT IT HAS");
+        TextTable table = new TextTable("NODE", "DATA");
         loss.members().forEach(member -> table.addRow(member.id(), describeData(member, current)));
         table.print(terminal);
         terminal.println();
@@ -39,7 +39,7 @@ final class RecoverText {
         } else {
             terminal.println(
                     Styled.boldWarning(Formatting.percent(loss.affected()) + " of the keys have no in-sync copy"),
-                    " (counted on a sample):");
+                    " (estimated from sample keys):");
             printShare(loss.gone(), "are lost: all their nodes are empty");
             printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");
             printShare(
@@ -47,8 +47,8 @@ final class RecoverText {
                     "revert to the data on disk of the first non-empty node in their preference list,"
                             + " even if another node's disk is newer");
             if (loss.restarted() > 0) {
-                terminal.println(
-                        "If one node's data on disk is older than the others', restart that node empty first.");
+                terminal.println("If one node has older data on disk than the others, first restart that node"
+                        + " without its data.");
             }
         }
         if (loss.gone() > 0) {
@@ -63,7 +63,7 @@ final class RecoverText {
 
     private static String describeData(Member member, Revision current) {
         if (member.missing() == Member.Missing.ALL) {
-            return "nothing: it came back empty";
+            return "none (restarted empty)";
         }
         return member.since() > current.version()
                 ? "data loaded from disk at restart"

@@ -47,8 +47,10 @@ final class StatusText {
         List<String> routers = items(cluster, "routers").stream()
                 .map(StatusText::describeRouter)
                 .toList();
-        terminal.println(
-                "routers: " + (routers.isEmpty() ? "unknown, because no node lists them" : String.join(", ", routers)));
+        terminal.println("routers: "
+                + (routers.isEmpty()
+                        ? "unknown, because no node reports a connected router"
+                        : String.join(", ", routers)));
         if (!isNull(cluster, "move")) {
             terminal.println(
                     "move: step " + text(object(cluster, "move"), "step") + ", " + progress(object(cluster, "move"))
@@ -89,7 +91,10 @@ final class StatusText {
                             percent(problem, "unreadableShare"),
                             percent(problem, "unwritableShare"),
                             text(problem, "detail")));
-            table.addNote(problems.size() > MAX_PROBLEMS ? "--json lists all " + problems.size() + " problems" : "")
+            table.addNote(
+                            problems.size() > MAX_PROBLEMS
+                                    ? "use --json to list all " + problems.size() + " problems"
+                                    : "")
                     .print(terminal);
         }
     }

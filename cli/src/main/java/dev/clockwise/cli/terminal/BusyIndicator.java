@@ -12,7 +12,7 @@ public final class BusyIndicator {
     private final Terminal terminal;
     private final String label;
     private boolean shown;
-    private boolean ended;
+    private boolean finished;
 
     private BusyIndicator(Terminal terminal, String label) {
         this.terminal = terminal;
@@ -50,7 +50,7 @@ public final class BusyIndicator {
     }
 
     private synchronized void show() {
-        if (!ended) {
+        if (!finished) {
             shown = true;
             terminal.error().print(label + "…");
             terminal.error().flush();
@@ -58,7 +58,7 @@ public final class BusyIndicator {
     }
 
     private synchronized void clear() {
-        ended = true;
+        finished = true;
         if (shown) {
             terminal.error().print("\r\u001b[K");
             terminal.error().flush();

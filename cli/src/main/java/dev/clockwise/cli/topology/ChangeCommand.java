@@ -51,7 +51,10 @@ abstract class ChangeCommand extends StoreCommand {
     /** Returns the topology to publish. */
     abstract NamedTopology target(StoredVersions versions);
 
-    /** Returns whether the target must have the next version number, unless {@code --over} is given. */
+    /**
+     * Returns whether the target is a draft: a user-supplied document, which must have the next version number unless
+     * {@code --over} is given.
+     */
     abstract boolean isDraft();
 
     /** Returns whether to proceed. Called after the plan has been shown. */
@@ -61,7 +64,7 @@ abstract class ChangeCommand extends StoreCommand {
     int run(StoredVersions versions) {
         NamedTopology target = target(versions);
         TopologyOptions.requireActiveNode(target.topology());
-        AddressValidator.requireSupportedBy(store, target.topology());
+        AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
         ChangeReport report = versions.loadError() != null && expectedVersion == null
                 ? create(versions, target)
                 : replace(versions.source(), target);
@@ -75,9 +78,9 @@ abstract class ChangeCommand extends StoreCommand {
     }
 
     private ChangeReport create(StoredVersions versions, NamedTopology target) {
-        Optional<Revision> recorded = versions.lastRecorded();
+        Optional<Revision> lastRecorded = versions.lastRecorded();
         Revision draft = Revision.of(target.revision().version(), target.topology())
-                .withReplication(newestReplicationState(recorded, target.revision()));
+                .withReplication(newestReplicationState(lastRecorded, target.revision()));
         TopologyPublisher.requireValidReplication(draft);
         printUnlessJson(() -> {
             terminal.println(
@@ -88,7 +91,8 @@ abstract class ChangeCommand extends StoreCommand {
             ShowReport.printTopology(target.topology(), terminal);
         });
         // The routers are still serving the last valid version, so plan from that one.
-        ChangePlan plan = recorded.map(last -> showPlan(last, target.name(), last.then(target.topology())))
+        ChangePlan plan = lastRecorded
+                .map(last -> showPlan(last, target.name(), last.then(target.topology())))
                 .orElse(null);
         if (!(plan == null ? confirm() : reviewPlan(plan))) {
             return new ChangeReport(plan, null, List.of());
@@ -101,8 +105,9 @@ abstract class ChangeCommand extends StoreCommand {
      * Returns the replication section (the sync state of each node) from either the history or the target document,
      * whichever is newer. The older one could wrongly mark nodes as in sync.
      */
-    private static Optional<Replication> newestReplicationState(Optional<Revision> recorded, Revision target) {
-        return recorded.filter(last -> target.replication().isEmpty() || target.version() <= last.version())
+    private static Optional<Replication> newestReplicationState(Optional<Revision> lastRecorded, Revision target) {
+        return lastRecorded
+                .filter(last -> target.replication().isEmpty() || target.version() <= last.version())
                 .map(last -> last.then(last.topology()))
                 .orElse(target)
                 .replication();
@@ -113,16 +118,17 @@ abstract class ChangeCommand extends StoreCommand {
      * nodes as in sync.
      */
     private void requireStoreNotBehind(Revision current, NamedTopology target) {
-        long newest = target.revision().replication().stream()
+        long newestSyncVersion = target.revision().replication().stream()
                 .flatMap(replication -> replication.members().stream())
                 .mapToLong(Member::since)
                 .max()
                 .orElse(0);
-        if (newest > current.version()) {
-            throw new CliException(target.name() + " has replication state from version " + newest + ", but " + store
-                    + " is only at version " + current.version()
-                    + ": if the store was restored from a backup, delete its document and apply the newest"
-                    + " one; nothing was written");
+        if (newestSyncVersion > current.version()) {
+            throw new CliException(
+                    target.name() + " has replication state from version " + newestSyncVersion + ", but " + store
+                            + " is only at version " + current.version()
+                            + ": if the store was restored from a backup, delete its document and apply the newest"
+                            + " one; nothing was written");
         }
     }
 
@@ -140,7 +146,7 @@ abstract class ChangeCommand extends StoreCommand {
         requireStoreNotBehind(current, target);
         TopologyPublisher.requireValidReplication(next);
         if (isDraft() && !force) {
-            AddressValidator.requireStillValid(current.topology(), target.topology());
+            AddressValidator.rejectNewInvalidAddresses(current.topology(), target.topology());
         }
         ChangePlan plan = showPlan(current, target.name(), next);
         if (hasChanges && !reviewPlan(plan)) {
@@ -149,15 +155,15 @@ abstract class ChangeCommand extends StoreCommand {
         List<String> notes = new ArrayList<>();
         publisher.publish(current, next, TopologyPublisher.commandLineForHistory(spec), notes::add);
         if (isDraft() && target.revision().version() > next.version()) {
-            notes.add("note: to raise only the version to " + target.revision().version() + ", add --over "
-                    + current.version());
+            notes.add("note: to raise the version number to "
+                    + target.revision().version() + " without changing the topology, add --over " + current.version());
         }
         return new ChangeReport(plan, next.version(), notes);
     }
 
     /**
-     * Returns the revision to publish. With {@code --over}, the document keeps a higher version number, so that a
-     * restored store can get ahead of the version its routers have seen.
+     * Returns the revision to publish. With {@code --over}, a draft whose version is higher than the next one keeps
+     * that version. This lets a store restored from a backup skip past the versions that the routers have already seen.
      */
     private Revision nextRevision(Revision current, Revision target) {
         Revision next = TopologyPublisher.nextRevision(current, target.topology());

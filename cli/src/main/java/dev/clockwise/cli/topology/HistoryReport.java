@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 record HistoryReport(List<Step> steps) implements Report {
 
     /**
-     * A version, its predecessor in the history, and the plan between them. The last two are null for the oldest
-     * version.
+     * A version, its predecessor in the history, and the plan between them. {@code previous} and {@code plan} are null
+     * for the oldest version.
      */
     record Step(
             HistoryEntry entry,

@@ -102,7 +102,8 @@ final class StoredVersions implements AutoCloseable {
             throw new CliException(String.valueOf(e.getMessage()), e);
         } catch (DocumentException e) {
             throw new CliException(
-                    e.getMessage() + "; add --force to overwrite this content permanently; nothing was written", e);
+                    e.getMessage() + "; add --force to overwrite the stored document permanently; nothing was written",
+                    e);
         }
     }
 

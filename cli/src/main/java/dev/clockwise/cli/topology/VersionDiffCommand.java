@@ -44,7 +44,8 @@ final class VersionDiffCommand extends StoreCommand {
         public void print(Terminal terminal) {
             plan.print(terminal);
             if (!sameMove) {
-                terminal.println("The move in progress differs: " + before.word() + " → " + after.word());
+                terminal.println("The versions differ in their move state or target topology (state: " + before.word()
+                        + " → " + after.word() + ")");
             }
         }
 

@@ -50,7 +50,7 @@ final class DemoTraffic implements AutoCloseable {
     private void run() {
         try {
             runRound(1);
-            Topology reported = null;
+            Topology reportedTopology = null;
             String reportedSync = "";
             for (long round = 2; ; round++) {
                 Topology topology = currentRevision.get().topology();
@@ -58,13 +58,13 @@ final class DemoTraffic implements AutoCloseable {
                 runRound(round);
                 Revision current = currentRevision.get();
                 String sync = describeSync(current);
-                boolean changed = reported == null
-                        || !topology.equals(reported)
+                boolean changed = reportedTopology == null
+                        || !topology.equals(reportedTopology)
                         || !sync.equals(reportedSync)
                         || misses + staleReads + errors > failuresBefore;
                 if (topology.equals(current.topology()) && (changed || round % REPORT_INTERVAL_ROUNDS == 0)) {
                     report(topology, sync);
-                    reported = topology;
+                    reportedTopology = topology;
                     reportedSync = sync;
                 }
             }
@@ -117,11 +117,11 @@ final class DemoTraffic implements AutoCloseable {
     }
 
     private void report(Topology topology, String sync) {
-        String missed = Formatting.plural(misses, "miss", "misses");
+        String missesText = Formatting.plural(misses, "miss", "misses");
         terminal.printIgnoringBrokenPipe(() -> terminal.println(
                 "traffic on " + Formatting.plural(topology.nodes().size(), "node") + sync + ", epoch "
                         + topology.epoch() + ": " + Formatting.plural(reads, "read") + " so far, ",
-                misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
+                misses == 0 ? Styled.bold(missesText) : Styled.boldWarning(missesText),
                 ", " + Formatting.plural(staleReads, "stale value") + ", " + Formatting.plural(errors, "error")));
     }
 

@@ -96,8 +96,8 @@ final class EmbeddedServers implements AutoCloseable {
                 .filter(node -> isPlaceholder(node) || manages(node))
                 .count();
         if (count > MAX_SERVERS) {
-            throw new IOException("at most " + MAX_SERVERS + " nodes may be embedded (was " + count
-                    + "): give the others an address");
+            throw new IOException("at most " + MAX_SERVERS + " embedded nodes are supported, but the topology has "
+                    + count + ": use external Redis servers for the rest");
         }
         if (byAddress.size()
                         + target.nodes().stream()
@@ -134,7 +134,7 @@ final class EmbeddedServers implements AutoCloseable {
             stopUnreferenced(current.topology(), current.next().orElse(current.topology()));
         }
         if (byAddress.size() >= MAX_SERVERS) {
-            throw new IOException("at most " + MAX_SERVERS + " nodes may be embedded");
+            throw new IOException("at most " + MAX_SERVERS + " embedded nodes are supported");
         }
         String address = start();
         reserved.add(address);

@@ -103,8 +103,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     private static void requireValidForSharedStore(Revision revision) {
         if (EmbeddedServers.hasPlaceholders(revision.topology())) {
             throw new IllegalArgumentException(
-                    "the address embedded is supported only in a topology file: give each node an"
-                            + " address such as redis://HOST:PORT");
+                    "the address \"embedded\" is supported only in a topology file: set each node's"
+                            + " address to redis://HOST:PORT");
         }
         Fleet.requireServable(revision);
     }
@@ -214,7 +214,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
         } catch (IOException e) {
             LOG.warn(
                     "could not restart the embedded server of node {} ({}): retrying; to use another"
-                            + " port, set the node's address to embedded",
+                            + " port, set the node's address to \"embedded\"",
                     node.quotedId(),
                     e.getMessage());
             restartLater(address);
@@ -351,7 +351,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     }
 
     @Override
-    @SuppressWarnings("try") // the socket is a resource only so that it gets closed
+    @SuppressWarnings("try") // the socket is listed in try-with-resources only to close it
     public synchronized void close() {
         closed = true;
         feed.close();
@@ -365,7 +365,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{} still refers to stopped servers ({}): set their addresses back to embedded",
+                    "{} still refers to stopped servers ({}): set their addresses back to \"embedded\"",
                     path,
                     e.getMessage());
         }

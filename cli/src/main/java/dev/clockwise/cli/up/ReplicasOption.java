@@ -26,7 +26,7 @@ record ReplicasOption(int count) {
             }
         }
         if (count > active.size()) {
-            throw new CliException("--replicas must be at most the number of active nodes (was " + count + " for "
+            throw new CliException("--replicas " + count + " exceeds the number of active nodes ("
                     + Formatting.plural(active.size(), "node") + "): lower it, or add nodes; nothing was started");
         }
     }

@@ -38,12 +38,12 @@ final class ServerDocumentRunner {
         this.logFormat = logFormat;
     }
 
-    @SuppressWarnings("try") // some resources only need to stay open
+    @SuppressWarnings("try") // some try-with-resources variables are never referenced
     int serve(boolean openBrowser) throws InterruptedException {
         ServerDocument document = ServerDocument.read(file);
         if (openBrowser && document.admin() == null) {
             throw new CliException(
-                    "--open requires the admin endpoint, but " + file + " has admin: off; nothing was started");
+                    "--open requires the admin endpoint, but " + file + " has \"admin: off\"; nothing was started");
         }
         try (ShutdownSignal signal = new ShutdownSignal(); // closed last, so that the log is flushed before exit
                 Logs logs = Logs.start(terminal.error(), logFormat, System::nanoTime);
@@ -84,7 +84,8 @@ final class ServerDocumentRunner {
                             .anyMatch(EmbeddingSource::hasServers));
         } catch (IOException e) {
             throw new CliException(
-                    e.getMessage() + " (under admin in " + file + "), or set admin: off; nothing was started", e);
+                    e.getMessage() + " (under \"admin\" in " + file + "), or set \"admin: off\"; nothing was started",
+                    e);
         }
     }
 

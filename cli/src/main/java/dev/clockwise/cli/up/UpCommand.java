@@ -130,8 +130,8 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--admin-port",
             paramLabel = "P",
-            description = "HTTP port for the web page, health checks and metrics; 0 picks a free port, off disables it"
-                    + " (default 7070).")
+            description = "HTTP port for the web page, health checks and metrics; 0 picks a free port, and \"off\""
+                    + " disables the endpoint (default 7070).")
     private @Nullable String adminPort;
 
     @Option(
@@ -184,7 +184,7 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    @SuppressWarnings("try") // some resources only need to stay open
+    @SuppressWarnings("try") // some try-with-resources variables are never referenced
     private int serve() throws IOException, InterruptedException {
         LogFormat format = LogFormat.named(log);
         if (format == null) {
@@ -204,9 +204,8 @@ public final class UpCommand implements Callable<Integer> {
                         + " document; nothing was started");
             }
             if (nearCache || showKeys) {
-                throw new CliException(
-                        "--near-cache and --show-keys cannot be combined with -c: set nearCache: {} or hotKeys:"
-                                + " { names: shown } in the server document; nothing was started");
+                throw new CliException("--near-cache and --show-keys cannot be combined with -c: set \"nearCache: {}\""
+                        + " or \"hotKeys: { names: shown }\" in the server document; nothing was started");
             }
             if (replication != null) {
                 throw new CliException(
@@ -227,8 +226,8 @@ public final class UpCommand implements Callable<Integer> {
             throw new CliException("--embedded cannot be combined with -t or --nodes");
         }
         int listenPort = port == null ? DEFAULT_PORT : NumericOptions.parseInt("--port", port, 0, 65_535, "7379");
-        int processors = Math.min(8, Runtime.getRuntime().availableProcessors());
-        int threadCount = threads == null ? processors : NumericOptions.parseInt("--threads", threads, 1, 256, "4");
+        int defaultThreads = Math.min(8, Runtime.getRuntime().availableProcessors());
+        int threadCount = threads == null ? defaultThreads : NumericOptions.parseInt("--threads", threads, 1, 256, "4");
         AdminOptions adminOptions = "off".equals(adminPort)
                 ? null
                 : AdminOptions.loopback(

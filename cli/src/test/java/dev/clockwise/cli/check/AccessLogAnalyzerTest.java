@@ -57,7 +57,7 @@ class AccessLogAnalyzerTest {
         }
         AccessLogReport report = report(FOUR, accesses);
         assertThat(report.accesses()).isEqualTo(120_000);
-        assertThat(report.distinct()).isCloseTo(truth.size(), within(truth.size() / 66L));
+        assertThat(report.distinctKeys()).isCloseTo(truth.size(), within(truth.size() / 66L));
         assertThat(report.keys()).extracting(AccessLogAnalyzerTest::text).containsExactly("hot:1", "hot:2");
         assertThat(report.keyError()).isPositive().isLessThan(120_000L * 35 / 10 / (1 << 14) + 1);
         for (HeavyKey key : report.keys()) {
@@ -140,7 +140,7 @@ class AccessLogAnalyzerTest {
             accesses.add(start);
         }
         AccessLogReport report = report(FOUR, accesses);
-        assertThat(report.distinct()).isEqualTo(3);
+        assertThat(report.distinctKeys()).isEqualTo(3);
         assertThat(report.keys()).hasSize(3).allSatisfy(key -> {
             assertThat(key.key().isTruncated()).isTrue();
             assertThat(key.key().leadingBytes()).hasSize(SketchKey.MAX_RETAINED_BYTES);

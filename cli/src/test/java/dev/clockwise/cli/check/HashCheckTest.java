@@ -35,7 +35,8 @@ class HashCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         assertThat(finding.value()).isEqualTo(640.0 * 639 / 2 / 65536);
         assertThat(finding.description())
-                .isEqualTo("640 points on 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions are expected");
+                .isEqualTo("640 points in a range of 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions"
+                        + " are expected");
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 4)).names(CHECK)).isEmpty();
         // 1,000 nodes of 160 points in 32 bits collide about three times.
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 1000))

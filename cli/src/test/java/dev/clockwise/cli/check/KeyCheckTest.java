@@ -92,7 +92,7 @@ class KeyCheckTest {
                         + " node \"redis-");
         assertThat(findings.get(0).remedy()).contains("or split them across several hash tags");
         AccessLogReport report = Objects.requireNonNull(inputs.input().accessLog());
-        assertThat(report.distinct()).isCloseTo(30_000, within(500L));
+        assertThat(report.distinctKeys()).isCloseTo(30_000, within(500L));
         assertThat(report.distinctParts()).isEqualTo(3);
         assertThat(report.randomSkewBound()).isCloseTo(3, within(0.001));
         assertThat(report.verdict()).startsWith("keys: one hash tag alone takes 1.000 times its node's target load. ");
@@ -152,7 +152,7 @@ class KeyCheckTest {
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
         List<CheckFinding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.SKEWED_KEYS);
-        assertThat(findings.get(0).remedy()).startsWith("use more and smaller keys");
+        assertThat(findings.get(0).remedy()).startsWith("the log has too few distinct keys");
     }
 
     /** Where the shares are uneven, they are what is to be fixed first. */

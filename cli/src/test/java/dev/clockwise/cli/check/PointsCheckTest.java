@@ -34,7 +34,7 @@ class PointsCheckTest {
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.COLLIDING_POINTS);
         assertThat(finding.value()).isEqualTo(1);
-        assertThat(finding.description()).isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
+        assertThat(finding.description()).isEqualTo("collisions hide 1 point: 1 on node \"10.0.3.105:11211\"");
         assertThat(Inputs.of(KETAMA, "10.0.0.1:11211", "10.0.0.2:11211").names(CHECK))
                 .isEmpty();
     }
@@ -63,7 +63,7 @@ class PointsCheckTest {
                 Topology.of(rule, List.of(node("a", 1, 2, 3), node("b", 2, 3, 4), node("c", 3, 4, 50), node("d", 90))));
         CheckFinding finding = Inputs.of(placement).findings(CHECK).get(0);
         assertThat(finding.value()).isEqualTo(4);
-        assertThat(finding.description()).endsWith("4 points: 2 of \"b\", 2 of \"c\"");
+        assertThat(finding.description()).endsWith("4 points: 2 on node \"b\", 2 on node \"c\"");
         assertThat(finding.remedy()).isEqualTo("assign each point to only one node");
     }
 
@@ -79,7 +79,8 @@ class PointsCheckTest {
                 Inputs.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
         assertThat(finding.value()).isEqualTo(330);
-        assertThat(finding.description()).isEqualTo("330 points of 400 allowed: adding nodes will soon fail");
+        assertThat(finding.description())
+                .isEqualTo("the ring has 330 points, and the limit is 400: adding nodes will soon fail");
         assertThat(Inputs.of(rule, "a", "b", "c", "d=0.2").names(CHECK)).isEmpty();
     }
 

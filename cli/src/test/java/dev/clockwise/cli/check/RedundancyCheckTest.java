@@ -93,7 +93,7 @@ class RedundancyCheckTest {
     void remedySuggestsOnlyFeasibleActions() {
         assertThat(remedy(1, "a=0")).isEqualTo("add nodes, or give a drained node a weight above 0");
         assertThat(remedy(1)).isEqualTo("add nodes");
-        assertThat(remedy(2, "a@x")).isEqualTo("add nodes, or lower replicas");
+        assertThat(remedy(2, "a@x")).isEqualTo("add nodes, or lower the replication factor");
     }
 
     private static String remedy(int replicas, String... nodes) {

@@ -101,13 +101,15 @@ class WeightChecksTest {
     @Test
     void theRemedyRaisesWeightsOnlyWhereSomeAreSmaller() {
         assertThat(remedy(SlotsRule.ofBits(2), Inputs.ids("n", 8)))
-                .isEqualTo("increase bits, or drain the node with weight 0");
+                .isEqualTo("increase the \"bits\" setting, or drain the node with weight 0");
         assertThat(remedy(SlotTableRule.ofSlots(4), Inputs.ids("n", 8)))
                 .isEqualTo("use more slots, or drain the node with weight 0");
         assertThat(remedy(SlotsRule.ofBits(4), "a", "b", "tiny=0.001"))
-                .isEqualTo("raise the small weights, or increase bits, or drain the node with weight 0");
+                .isEqualTo(
+                        "raise the small weights, or increase the \"bits\" setting, or drain the node with weight 0");
         assertThat(remedy(RingRule.NATIVE, "a=0.001", "b=0.001"))
-                .isEqualTo("raise the small weights, or increase points, or drain the node with weight 0");
+                .isEqualTo(
+                        "raise the small weights, or increase the \"points\" setting, or drain the node with weight 0");
     }
 
     /** A node that a change of the document left without slots. */

@@ -220,7 +220,7 @@ class AdviceTest {
         PlacementComparison comparison = compare(uneven);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
-        assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the type stays the same");
+        assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the placement type stays the same");
         Topology again = Planner.of(uneven.rule()).orElseThrow().plan(uneven, uneven);
         assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(again.nodes());
         assertThat(advice.migrationShare())

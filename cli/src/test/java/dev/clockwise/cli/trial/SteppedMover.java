@@ -45,7 +45,7 @@ final class SteppedMover implements MoveListener {
         Topology four = first.nodes().size() == 4 ? first : first.minus(Site.JOINER);
         Topology five = four.plus(joiner);
         MoveOptions usual =
-                MoveOptions.of(name).withForce(true).withProgress(this).withNodes(nodes -> named(nodes, name));
+                MoveOptions.of(name).withForce(true).withListener(this).withNodeOptions(nodes -> named(nodes, name));
         while (true) {
             String[] order = nextLine().split(" ", -1);
             MoveOptions options = usual.withRouterTimeout(Duration.parse(order[1]));

@@ -52,15 +52,17 @@ public record DigestCut(int offset, int bytes, Order order) {
         return new DigestCut(offset + n * bytes, bytes, order);
     }
 
-    /** Returns the digest index of a byte of the number, where 0 is the least significant byte. */
+    /**
+     * Returns the index in the digest of the selected byte with the given significance (0 for the least significant).
+     */
     int index(int significance) {
         return order == Order.BIG ? offset + bytes - 1 - significance : offset + significance;
     }
 
-    /** Reads up to 8 bytes of the number, skipping the given number of least significant bytes. */
-    long readLong(byte[] digest, int significance) {
+    /** Reads up to 8 of the selected bytes as a long, after skipping the given number of least significant bytes. */
+    long readLong(byte[] digest, int skippedBytes) {
         long word = 0;
-        for (int i = Math.min(significance + 8, bytes) - 1; i >= significance; i--) {
+        for (int i = Math.min(skippedBytes + 8, bytes) - 1; i >= skippedBytes; i--) {
             word = (word << 8) | (digest[index(i)] & 0xff);
         }
         return word;

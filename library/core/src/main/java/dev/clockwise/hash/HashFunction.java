@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HashFunction {
 
-    /** XXH3, 64 bits, seed 0 (Yann Collet, xxHash 0.8): the hash of native placements. */
+    /** XXH3, 64 bits, seed 0 (Yann Collet, xxHash 0.8). This is the default hash function. */
     public static final HashFunction XXH3_64 = ofNumber("xxh3_64", 64, Hash4j::xxh3);
 
     /** XXH64, seed 0, as used by Envoy. */
@@ -145,17 +145,17 @@ public final class HashFunction {
     public long number(byte[] bytes, int offset, int length) {
         if (numeric == null) {
             throw new IllegalStateException(
-                    this + " gives a digest of " + digestBytes() + " bytes, not a number: use digest");
+                    this + " produces a " + digestBytes() + "-byte digest, not a number: call digest() instead");
         }
         return numeric.of(bytes, offset, length) & (-1L >>> (64 - 8 * digestBytes()));
     }
 
     /** Hashes a byte range to a digest of {@link #digestBytes()} bytes. */
     public byte[] digest(byte[] bytes, int offset, int length) {
-        return digest == null ? bigEndian(bytes, offset, length) : digest.of(bytes, offset, length);
+        return digest == null ? numericDigest(bytes, offset, length) : digest.of(bytes, offset, length);
     }
 
-    private byte[] bigEndian(byte[] bytes, int offset, int length) {
+    private byte[] numericDigest(byte[] bytes, int offset, int length) {
         long number = number(bytes, offset, length);
         byte[] result = new byte[digestBytes()];
         for (int i = result.length - 1; i >= 0; i--) {

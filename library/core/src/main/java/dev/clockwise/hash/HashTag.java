@@ -27,12 +27,13 @@ public record HashTag(char open, char close, Empty empty) {
         /** The whole key is hashed. */
         WHOLE_KEY,
         /**
-         * The tag includes that {@code close} and extends to the next one. A tag cannot span lines; if it would, the
-         * next {@code open} is tried. This matches the regular expression <code>\{(.+?)\}</code> used by ShardedJedis.
+         * The first {@code close} becomes part of the tag, which extends to the second {@code close}. A tag cannot span
+         * lines; if it would, the next {@code open} is tried. This matches the regular expression
+         * <code>\{(.+?)\}</code> used by ShardedJedis.
          */
         REACHES_ON,
         /**
-         * The tag is the possibly empty text between that {@code close} and the next one, as in the npm package
+         * The tag is the possibly empty text between the first {@code close} and the second, as in the npm package
          * cluster-key-slot.
          */
         SKIPPED;

@@ -1,8 +1,8 @@
 package dev.clockwise.hash;
 
 /**
- * The byte range of a key that is hashed: the whole key, its tag prefix, or the content of its
- * {@linkplain HashTag hash tag}.
+ * The byte range of a key that is hashed: the whole key, a matching
+ * {@linkplain PositionHash#withTagPrefixes tag prefix}, or the content of its {@linkplain HashTag hash tag}.
  *
  * @param offset the index of the first hashed byte in the array that contains the key
  * @param length the number of hashed bytes, possibly 0

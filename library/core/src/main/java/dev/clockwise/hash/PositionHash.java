@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PositionHash {
 
-    /** The key hash of native placements: XXH3-64 of the whole key. */
+    /** The default key hash: XXH3-64 of the whole key. */
     public static final PositionHash NATIVE = new PositionHash(
             HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, null, "", false);
 
@@ -52,13 +52,13 @@ public final class PositionHash {
     /** Whether the size is a power of two, so that {@code maskHigh} and {@code maskLow} can replace the modulo. */
     private final boolean powerOfTwo;
 
-    /** Together with {@code signLow}, the top bit of the space if positions are signed; otherwise 0. */
+    /** The upper half of the sign bit mask; {@code signLow} is the lower half. Both are 0 if positions are unsigned. */
     private final long signHigh;
 
     private final long signLow;
     private final long maskHigh;
     private final long maskLow;
-    /** Together with {@code cutMask}, applies the cut to a numeric digest. */
+    /** The right shift that, followed by {@code cutMask}, extracts the cut from a numeric digest. */
     private final int shift;
 
     private final long cutMask;
@@ -226,8 +226,8 @@ public final class PositionHash {
     }
 
     /**
-     * Returns the number of distinct values before the modulo is applied: 256^bytes of the cut, or fewer if its top
-     * bits are {@linkplain HashFunction#bits() unused} by the function.
+     * Returns the number of distinct hash values before the modulo is applied. This is 256^n for a cut of n bytes, or
+     * less if the function {@linkplain HashFunction#bits() does not use} the cut's top bits.
      */
     public BigInteger range() {
         return BigInteger.ONE.shiftLeft(8 * cut.bytes() - unusedUpperBits());
@@ -319,11 +319,11 @@ public final class PositionHash {
             return Hash4j.xxh3(bytes, offset, length);
         }
         return function.isNumeric()
-                ? reduce(cutNumber(function.number(bytes, offset, length)))
+                ? reduce(applyCut(function.number(bytes, offset, length)))
                 : digestToLong(function.digest(bytes, offset, length), cut);
     }
 
-    private long cutNumber(long number) {
+    private long applyCut(long number) {
         long value = (number >>> shift) & cutMask;
         return littleEndian ? Long.reverseBytes(value) >>> (64 - 8 * cut.bytes()) : value;
     }

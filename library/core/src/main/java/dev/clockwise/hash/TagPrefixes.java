@@ -30,13 +30,13 @@ final class TagPrefixes {
         List<String> texts = prefixes.stream().distinct().sorted().toList();
         if (texts.size() > MAX_COUNT) {
             throw new IllegalArgumentException("at most " + MAX_COUNT + " tag prefixes are allowed (was " + texts.size()
-                    + "): use shorter ones that cover several");
+                    + "): combine them into fewer, shorter prefixes");
         }
         for (String text : texts) {
             if (text.isEmpty() || text.length() > MAX_LENGTH || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
                 throw new IllegalArgumentException("a tag prefix must be 1 to " + MAX_LENGTH
                         + " characters of printable ASCII without whitespace (was \"" + text
-                        + "\"): write one such as \"bull:\"");
+                        + "\"): use a prefix such as \"bull:\"");
             }
         }
         return new TagPrefixes(texts);

@@ -26,7 +26,7 @@ record LoadCounter(Node node, long maxFraction, AtomicLong count) {
         return new LoadCounter(node, maxFraction, count);
     }
 
-    /** Returns {@code total × maxFraction}, rounded up. */
+    /** Returns the node's maximum load at the given total load, rounded up. */
     long capacity(long total) {
         long high = Math.multiplyHigh(total, maxFraction);
         long low = total * maxFraction;

@@ -35,8 +35,8 @@ public final class SubKeys {
         }
         if ("#0123456789part".chars().anyMatch(c -> c == tag.open() || c == tag.close())) {
             throw new IllegalArgumentException(
-                    "the hash tag of sub-keys must not use #, a digit or a letter of \"part\" (was " + tag
-                            + "): choose other characters");
+                    "sub-keys do not support hash tag delimiters that are #, a digit or a letter of" + " \"part\" (was "
+                            + tag + "): choose other characters");
         }
         this.count = count;
         this.prefixMatcher = prefixMatcher;
@@ -72,8 +72,8 @@ public final class SubKeys {
     public SubKeys withTagPrefixes(Collection<String> prefixes) {
         for (String prefix : prefixes) {
             if (prefix.startsWith("#")) {
-                throw new IllegalArgumentException(
-                        "a tag prefix of sub-keys must not begin with # (was " + prefix + "): choose another");
+                throw new IllegalArgumentException("sub-keys do not support a tag prefix that starts with # (was "
+                        + prefix + "): choose another prefix");
             }
         }
         return new SubKeys(

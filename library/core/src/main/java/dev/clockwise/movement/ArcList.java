@@ -105,7 +105,7 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     public Arc get(int index) {
         int size = size();
         if (index < 0 || index >= size) {
-            throw new IndexOutOfBoundsException("arc must be from 0 to " + (size - 1) + " (was " + index + ")");
+            throw new IndexOutOfBoundsException("arc index must be from 0 to " + (size - 1) + " (was " + index + ")");
         }
         int run = index + runCount - size;
         Position to = wraps() && run == runCount - 1 ? end(0) : end(run);

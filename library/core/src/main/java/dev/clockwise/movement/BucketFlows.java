@@ -21,27 +21,27 @@ final class BucketFlows {
     private BucketFlows() {}
 
     static List<Flow> of(BucketOwnership before, BucketOwnership after) {
-        int common = Math.min(before.buckets(), after.buckets());
+        int commonBuckets = Math.min(before.buckets(), after.buckets());
         long denominator = (long) before.buckets() * after.buckets();
-        long[][] transitions = transitionMatrix(before, after, common);
-        int holeBefore = before.nodes().size();
-        int holeAfter = after.nodes().size();
+        long[][] transitions = transitionMatrix(before, after, commonBuckets);
+        int holeRow = before.nodes().size();
+        int holeColumn = after.nodes().size();
         List<Share> holeSharesBefore = before.holes().shares();
         List<Share> holeSharesAfter = after.holes().shares();
-        Share inHoles = Share.of(transitions[holeBefore][holeAfter], denominator);
+        Share inHoles = Share.of(transitions[holeRow][holeColumn], denominator);
         Map<List<String>, Share> betweenHoles = new HashMap<>();
         for (Flow flow : new RendezvousFlows(before.holes(), after.holes()).flows()) {
             betweenHoles.put(
                     List.of(flow.from().id(), flow.to().id()), flow.share().times(inHoles));
         }
         List<Flow> flows = new ArrayList<>();
-        for (int i = 0; i < holeBefore; i++) {
-            for (int j = 0; j < holeAfter; j++) {
+        for (int i = 0; i < holeRow; i++) {
+            for (int j = 0; j < holeColumn; j++) {
                 Node from = before.nodes().get(i);
                 Node to = after.nodes().get(j);
                 Share moved = Share.of(transitions[i][j], denominator)
-                        .plus(Share.of(transitions[holeBefore][j], denominator).times(holeSharesBefore.get(i)))
-                        .plus(Share.of(transitions[i][holeAfter], denominator).times(holeSharesAfter.get(j)))
+                        .plus(Share.of(transitions[holeRow][j], denominator).times(holeSharesBefore.get(i)))
+                        .plus(Share.of(transitions[i][holeColumn], denominator).times(holeSharesAfter.get(j)))
                         .plus(betweenHoles.getOrDefault(List.of(from.id(), to.id()), Share.ZERO));
                 flows.add(new Flow(from, to, moved));
             }
@@ -50,20 +50,20 @@ final class BucketFlows {
     }
 
     /**
-     * Returns the probability of moving from each owner to each other, in units of 1 / (n m). The last row and column
-     * represent the holes.
+     * Returns the probability that a key goes from each old owner (row) to each new owner (column), in units of 1 / (n
+     * m). The last row and column represent the holes.
      */
-    private static long[][] transitionMatrix(BucketOwnership before, BucketOwnership after, int common) {
-        long[] from = before.counts(after.buckets() > common ? 0 : common);
-        long[] to = after.counts(before.buckets() > common ? 0 : common);
+    private static long[][] transitionMatrix(BucketOwnership before, BucketOwnership after, int commonBuckets) {
+        long[] from = before.counts(after.buckets() > commonBuckets ? 0 : commonBuckets);
+        long[] to = after.counts(before.buckets() > commonBuckets ? 0 : commonBuckets);
         long[][] transitions = new long[from.length][to.length];
         for (int i = 0; i < from.length; i++) {
             for (int j = 0; j < to.length; j++) {
                 transitions[i][j] = from[i] * to[j];
             }
         }
-        for (int bucket = 0; bucket < common; bucket++) {
-            transitions[before.bucketOwner(bucket)][after.bucketOwner(bucket)] += common;
+        for (int bucket = 0; bucket < commonBuckets; bucket++) {
+            transitions[before.bucketOwner(bucket)][after.bucketOwner(bucket)] += commonBuckets;
         }
         return transitions;
     }

@@ -23,9 +23,11 @@ public final class ExpectedMovement {
     private ExpectedMovement() {}
 
     /**
-     * Returns whether two partitions with the same key hash are independent on at least 99.9% of the positions. At
-     * least one must be modulo-based. A complete cycle of remainders is independent of an arc and of a coprime modulus,
-     * so only positions in incomplete cycles can deviate.
+     * Returns whether a key's owners in two placements are statistically independent for at least 99.9% of the
+     * positions. Both placements must be partitions with the same key hash, and at least one must be modulo-based.
+     *
+     * <p>Within an arc, or among positions with the same remainder under a coprime modulus, the remainders cycle
+     * through all values equally often. Only the positions in incomplete cycles can therefore be correlated.
      */
     public static boolean areIndependent(Placement before, Placement after) {
         BigInteger n = pieceCount(before);
@@ -45,7 +47,7 @@ public final class ExpectedMovement {
 
     /** Returns the flows from old owners to new owners. Keys that stay on the same node may or may not be included. */
     public static List<Flow> of(Placement before, Placement after) {
-        boolean unrelated = !sameRanking(before, after)
+        boolean unrelated = !haveCompatibleRankings(before, after)
                 || !before.keyHash().equals(after.keyHash())
                 || before.ownership().nodes().isEmpty()
                 || after.ownership().nodes().isEmpty();
@@ -68,15 +70,15 @@ public final class ExpectedMovement {
     }
 
     /** Returns false only if both placements use a {@link Ranking} and the rankings differ. */
-    private static boolean sameRanking(Placement before, Placement after) {
+    private static boolean haveCompatibleRankings(Placement before, Placement after) {
         return !(before.ownership() instanceof RankedOwnership from)
                 || !(after.ownership() instanceof RankedOwnership to)
                 || from.ranking().equals(to.ranking());
     }
 
     /**
-     * Computes jump hash flows between two node lists. A key whose index exists in both lists keeps that index. Any
-     * other key is equally likely to have each index of the shorter list.
+     * Computes jump hash flows between two node lists. If a key's index in the longer list also exists in the shorter
+     * list, the key keeps that index. All other keys are spread evenly over the shorter list.
      */
     private static List<Flow> jumpFlows(List<Node> before, List<Node> after) {
         List<Flow> flows = new ArrayList<>();

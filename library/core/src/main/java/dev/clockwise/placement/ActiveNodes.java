@@ -92,10 +92,11 @@ final class ActiveNodes {
     }
 
     /**
-     * Writes a preference list and returns its size. It takes the first node of each zone in walk order, then the
-     * second of each zone, and so on, which ensures that removing a node adds at most one other to the list. Does not
-     * allocate.
+     * Writes a preference list and returns its size. The list takes the first node of each zone in walk order, then the
+     * second of each zone, and so on. As a result, removing a node from the topology brings at most one new node into
+     * the list. Does not allocate.
      *
+     * @param walk the order in which candidate nodes are visited
      * @param cell the arc, slot or table entry at which the walk starts
      * @param steps the number of steps after which the walk has visited every node
      * @param result receives the nodes; its length is the number of copies requested
@@ -108,8 +109,8 @@ final class ActiveNodes {
         SeenNodes seen = SeenNodes.forCurrentThread(zoneSizes.length, count());
         int taken = takeFirstOfEachZone(walk, cell, steps, result, size, seen);
         seen.clear();
-        for (int rank = 2; taken < size; rank++) {
-            taken = takeNthOfEachZone(rank, walk, cell, steps, result, taken, size, seen);
+        for (int round = 2; taken < size; round++) {
+            taken = takeNthOfEachZone(round, walk, cell, steps, result, taken, size, seen);
             seen.clear();
         }
         return taken;
@@ -145,12 +146,12 @@ final class ActiveNodes {
     }
 
     private int takeNthOfEachZone(
-            int rank, NodeOrder walk, int cell, int steps, Node[] result, int alreadyTaken, int size, SeenNodes seen) {
-        int remainingZones = countZonesWithAtLeast(rank);
+            int round, NodeOrder walk, int cell, int steps, Node[] result, int alreadyTaken, int size, SeenNodes seen) {
+        int remainingZones = countZonesWithAtLeast(round);
         int taken = alreadyTaken;
         for (int step = 0; taken < size && remainingZones > 0 && step < steps; step++) {
             int index = walk.numberAt(cell, step);
-            if (seen.add(index) && seen.incrementZone(zoneOf[index]) == rank) {
+            if (seen.add(index) && seen.incrementZone(zoneOf[index]) == round) {
                 result[taken++] = nodes[index];
                 remainingZones--;
             }

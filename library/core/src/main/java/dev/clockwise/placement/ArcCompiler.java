@@ -15,7 +15,10 @@ final class ArcCompiler {
 
     private static final Position ZERO = Position.of(0);
 
-    /** A point that lost a tie and owns no positions, with the cell after which a ring walk visits it. */
+    /**
+     * A point that owns no positions because another point at the same position won the tie. A walk along the ring
+     * visits it directly after {@code cell}.
+     */
     private record Loser(int cell, int point) {}
 
     private final Space space;
@@ -57,7 +60,7 @@ final class ArcCompiler {
         return new RingArcs(space, activeNodes, starts, owners, cellCount, losers.size(), descending);
     }
 
-    /** Returns the index, in sorted order, of the point for an entry of the compiled arcs. */
+    /** Returns the index in {@link RingPoints} of the point that produced the given {@link RingArcs} entry. */
     int point(int entry) {
         return entries[entry];
     }

@@ -44,8 +44,8 @@ final class ArcIndex {
     private static final int NEEDS_SEARCH = -1;
 
     /**
-     * The maximum width of a code in a bucket; two such codes leave 2 bits for the cut. If the node count needs wider
-     * codes, every lookup searches.
+     * The maximum width of an owner code in a bucket; two such codes leave 2 bits for the cut. If there are too many
+     * nodes for this width, every lookup falls back to searching.
      */
     private static final int MAX_CODE_BITS = 15;
 
@@ -102,7 +102,7 @@ final class ArcIndex {
         return (int) Math.max(1, pointCount / 6) + 1;
     }
 
-    /** Returns a code width at which the all-ones value is not used by any node. */
+    /** Returns the number of bits per owner code, keeping the all-ones value free to mean "search". */
     private static int codeBits(long nodeCount) {
         return Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, nodeCount));
     }

@@ -40,7 +40,7 @@ public record BucketJumpRule(PositionHash keyHash, int buckets) implements Place
         RendezvousRule.requireFitsInLong("jump", keyHash.space());
         if (buckets < 1 || buckets > MAX_BUCKETS) {
             throw new IllegalArgumentException(
-                    "buckets of jump must be from 1 to " + MAX_BUCKETS + " (was " + buckets + ")");
+                    "the number of jump buckets must be from 1 to " + MAX_BUCKETS + " (was " + buckets + ")");
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
  */
 public record JumpRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Jump hashing with the native key hash. */
+    /** Jump hashing with the default key hash. */
     public static final JumpRule NATIVE = new JumpRule(PositionHash.NATIVE);
 
     /**

@@ -9,9 +9,9 @@ import java.math.BigInteger;
  * Converts sets of positions into shares of the keys, by counting how many hash values map to each position.
  *
  * <p>If a hash with H values is reduced modulo a space of M positions, each position below H mod M receives ⌊H/M⌋ + 1
- * values and every other position ⌊H/M⌋. If H is a multiple of M, as in every native placement, all positions are
- * equally likely. A hash narrower than its space reaches only the positions below H, and a short hash has modulo bias;
- * shares reflect both effects. Immutable and thread-safe.
+ * values and every other position ⌊H/M⌋. If H is a multiple of M, as with the default key hash, all positions are
+ * equally likely. Otherwise the shares reflect the modulo bias, including the case H &lt; M, in which only the
+ * positions below H receive keys. Immutable and thread-safe.
  */
 public final class KeyMeasure {
 
@@ -35,11 +35,9 @@ public final class KeyMeasure {
                 : new KeyMeasure(division[0], division[1], keyHash.range());
     }
 
-    /**
-     * Returns the share of {@code positions} positions, {@code below} of which are less than {@link #extraValues()}.
-     */
-    Share share(BigInteger positions, BigInteger below) {
-        return Share.of(positions.multiply(valuesPerPosition).add(below), totalValues);
+    /** Returns the share of keys for a number of positions, given how many of them are below {@link #extraValues()}. */
+    Share share(BigInteger positions, BigInteger positionsWithExtraValue) {
+        return Share.of(positions.multiply(valuesPerPosition).add(positionsWithExtraValue), totalValues);
     }
 
     /** Returns H mod M. Each position below this number receives one extra hash value. */
@@ -54,31 +52,32 @@ public final class KeyMeasure {
 
     /** Accumulates disjoint ranges of positions into an exact share. Not thread-safe. */
     public final class Tally {
-        private final LengthSum all = new LengthSum();
-        private final LengthSum below = new LengthSum();
-        private BigInteger counted = BigInteger.ZERO;
-        private BigInteger countedBelow = BigInteger.ZERO;
+        private final LengthSum allRanges = new LengthSum();
+        private final LengthSum rangesWithExtraValue = new LengthSum();
+        private BigInteger positionCount = BigInteger.ZERO;
+        private BigInteger countWithExtraValue = BigInteger.ZERO;
 
         /** Adds the positions from {@code from} to {@code to}, both inclusive. */
         public void add(Position from, Position to) {
-            all.add(from, to);
+            allRanges.add(from, to);
             if (extraValues.signum() != 0) {
                 Position last = Position.of(extraValues).previous();
                 if (from.compareTo(last) <= 0) {
-                    below.add(from, to.compareTo(last) <= 0 ? to : last);
+                    rangesWithExtraValue.add(from, to.compareTo(last) <= 0 ? to : last);
                 }
             }
         }
 
-        /** Adds {@code positions} positions, of which {@code positionsBelow} lie below {@link KeyMeasure#extraValues()}. */
-        public void add(BigInteger positions, BigInteger positionsBelow) {
-            counted = counted.add(positions);
-            countedBelow = countedBelow.add(positionsBelow);
+        /** Adds a number of positions, given how many of them are below {@link KeyMeasure#extraValues()}. */
+        public void add(BigInteger positions, BigInteger positionsWithExtraValue) {
+            positionCount = positionCount.add(positions);
+            countWithExtraValue = countWithExtraValue.add(positionsWithExtraValue);
         }
 
         /** Returns the share of all positions added so far. */
         public Share share() {
-            return KeyMeasure.this.share(counted.add(all.total()), countedBelow.add(below.total()));
+            return KeyMeasure.this.share(
+                    positionCount.add(allRanges.total()), countWithExtraValue.add(rangesWithExtraValue.total()));
         }
     }
 

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class LabelPart {
 
     /** The kinds of segment: literal text and each supported placeholder. */
-    @SuppressWarnings(
-            "ImmutableEnumChecker") // the functions are stateless, but the checker only recognizes annotations
+    @SuppressWarnings("ImmutableEnumChecker") // the functions are stateless, but Error Prone cannot verify that
     enum Kind {
         TEXT(""),
         INDEX("{i}"),
@@ -35,8 +34,8 @@ final class LabelPart {
 
         private final String placeholder;
         /**
-         * Extracts the value from a node, returning null if the node lacks it. Null if this kind does not depend on the
-         * node.
+         * The function that extracts the placeholder's value from a node, or null if this kind does not depend on the
+         * node. The function returns null if the node has no such value.
          */
         private final @Nullable Function<Node, @Nullable String> extractor;
 

@@ -65,12 +65,11 @@ public final class LabelTemplate {
     private void requireUnambiguous() {
         for (int i = 0; i < templates.size(); i++) {
             String template = templates.get(i);
-            boolean optional = isOptional(alternatives.get(i));
+            boolean optional = hasOptionalPlaceholder(alternatives.get(i));
             if (!optional && i + 1 < templates.size()) {
                 throw new IllegalArgumentException(
-                        "label must not have an alternative after one that matches every node (was \""
-                                + templates.get(i + 1) + "\" after \"" + template
-                                + "\"): put that one last, or remove the others");
+                        "label alternative \"" + templates.get(i + 1) + "\" is unreachable because \"" + template
+                                + "\" matches every node: reorder the alternatives or remove one");
             }
             if (optional && template.contains(OR)) {
                 throw new IllegalArgumentException(
@@ -80,7 +79,7 @@ public final class LabelTemplate {
         }
     }
 
-    private static boolean isOptional(List<LabelPart> parts) {
+    private static boolean hasOptionalPlaceholder(List<LabelPart> parts) {
         return parts.stream().anyMatch(part -> part.kind().isOptional());
     }
 
@@ -102,8 +101,7 @@ public final class LabelTemplate {
      */
     public static LabelTemplate firstOf(String... templates) {
         if (templates.length == 0) {
-            throw new IllegalArgumentException(
-                    "label must have at least one alternative (was none): write for example {id}#{i}");
+            throw new IllegalArgumentException("label must have at least one alternative, such as {id}#{i}");
         }
         return new LabelTemplate(List.of(templates));
     }
@@ -118,9 +116,9 @@ public final class LabelTemplate {
             parts.add(parsePart(template, token.group()));
         }
         if (parts.stream().noneMatch(part -> part.kind().dependsOnNode())) {
-            throw new IllegalArgumentException(
-                    "label must contain {id}, or all nodes would have the same points (was \"" + template
-                            + "\"): write for example {id}#{i}");
+            throw new IllegalArgumentException("label \"" + template
+                    + "\" must contain {id}, or all nodes would have the same points: use a template such"
+                    + " as {id}#{i}");
         }
         return parts;
     }
@@ -136,15 +134,15 @@ public final class LabelTemplate {
         }
         if (token.equals("{") || token.equals("}")) {
             throw new IllegalArgumentException(
-                    "label has an unmatched brace (was \"" + template + "\"): write {{ or }} for a literal brace");
+                    "label \"" + template + "\" has an unmatched brace: write {{ or }} for a literal brace");
         }
         if (token.startsWith("{")) {
-            throw new IllegalArgumentException("label has the unknown placeholder " + token + " (was \"" + template
-                    + "\"): use one of "
-                    + Stream.of(LabelPart.Kind.values())
-                            .map(LabelPart.Kind::placeholder)
-                            .filter(placeholder -> !placeholder.isEmpty())
-                            .collect(Collectors.joining(", ")));
+            throw new IllegalArgumentException(
+                    "unknown placeholder " + token + " in label \"" + template + "\": use one of "
+                            + Stream.of(LabelPart.Kind.values())
+                                    .map(LabelPart.Kind::placeholder)
+                                    .filter(placeholder -> !placeholder.isEmpty())
+                                    .collect(Collectors.joining(", ")));
         }
         return LabelPart.literal(token);
     }
@@ -172,7 +170,7 @@ public final class LabelTemplate {
 
     /** Returns whether it is possible for a node to match no alternative. */
     boolean canRejectNode() {
-        return isOptional(alternatives.get(alternatives.size() - 1));
+        return hasOptionalPlaceholder(alternatives.get(alternatives.size() - 1));
     }
 
     /** Returns a formatter that expands this template for the nodes of a topology. */

@@ -26,7 +26,7 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
     /** The number of labels written before they are hashed. */
     private static final int LABEL_BATCH_SIZE = 16;
 
-    private static final LabelTemplate NATIVE_LABEL = LabelTemplate.parse("{id}{i:le32}");
+    private static final LabelTemplate DEFAULT_LABEL = LabelTemplate.parse("{id}{i:le32}");
 
     LabeledPoints {
         RingRule.requireCount("points", points);
@@ -43,9 +43,9 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
         }
     }
 
-    /** Returns the native ring's point rule with the given hash. */
+    /** Returns the default ring's point rule with the given hash. */
     static LabeledPoints of(PositionHash hash) {
-        return new LabeledPoints(hash, 1, NATIVE_LABEL, RingRule.DEFAULT_POINTS, WeightCount.PER_WEIGHT);
+        return new LabeledPoints(hash, 1, DEFAULT_LABEL, RingRule.DEFAULT_POINTS, WeightCount.PER_WEIGHT);
     }
 
     /** Returns a copy that uses the key hash's space and signedness. */
@@ -54,7 +54,10 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
         return new LabeledPoints(adjusted.withSigned(keyHash.isSigned()), perLabel, label, points, count);
     }
 
-    /** Returns the text used in fingerprints. The default count is omitted to keep existing fingerprints stable. */
+    /**
+     * Returns the text used in fingerprints. The {@code count} rule is omitted if it is the default, to keep existing
+     * fingerprints stable.
+     */
     @Override
     public String canonical() {
         return "points=" + points + " label=" + label + " hash=" + hash + " per-label=" + perLabel
@@ -91,7 +94,7 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
                         RefusedNodeException.WEIGHT,
                         "node " + node.quotedId() + " would have " + points
                                 + " points at the same position, because the label \"" + label
-                                + "\" has no {i}: number the labels, or lower its weight; nothing was built");
+                                + "\" has no {i}: add {i} to the label, or lower the node's weight; nothing was built");
             }
             return points;
         }
@@ -107,10 +110,10 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
                     lengths[i - from] = writer.write(i, i - from);
                 }
                 for (int i = from; i < to; i++) {
-                    int done = i * perLabel;
-                    int cuts = Math.min(perLabel, points - done);
+                    int generatedPoints = i * perLabel;
+                    int pointsFromLabel = Math.min(perLabel, points - generatedPoints);
                     int start = writer.start(i - from);
-                    hash.positions(writer.bytes(), start, lengths[i - from], cuts, consumer);
+                    hash.positions(writer.bytes(), start, lengths[i - from], pointsFromLabel, consumer);
                 }
             }
         }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * Orders nodes as in another system's server list, for rules whose placement depends on that order. The order comes
  * from each node's {@value #ORDER} attribute, a non-negative integer.
  *
- * <p>Nodes without the attribute come last, and ties are broken by id. Among native placements, only jump uses it.
+ * <p>Nodes without the attribute come last, and ties are broken by id. Among Clockwise's own placements, only jump uses
+ * this order.
  */
 public final class Listing {
 
@@ -25,7 +26,7 @@ public final class Listing {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
 
     /** A node with its parsed order, so that sorting parses it only once. */
-    private record Listed(int order, Node node) {}
+    private record OrderedNode(int order, Node node) {}
 
     private Listing() {}
 
@@ -37,9 +38,9 @@ public final class Listing {
     public static List<Node> of(Topology topology) {
         // The nodes are already sorted by id, and the sort is stable.
         return topology.nodes().stream()
-                .map(node -> new Listed(parseOrder(node), node))
-                .sorted(Comparator.comparingInt(Listed::order))
-                .map(Listed::node)
+                .map(node -> new OrderedNode(parseOrder(node), node))
+                .sorted(Comparator.comparingInt(OrderedNode::order))
+                .map(OrderedNode::node)
                 .toList();
     }
 
@@ -59,9 +60,9 @@ public final class Listing {
             int order = parseOrder(node);
             Node other = order == UNORDERED ? null : nodesByOrder.putIfAbsent(order, node);
             if (other != null) {
-                throw new IllegalArgumentException(
-                        "order must be unique (nodes " + other.quotedId() + " and " + node.quotedId() + " both have "
-                                + order + "): number the nodes as the other system lists them; nothing was built");
+                throw new IllegalArgumentException("order must be unique (nodes " + other.quotedId() + " and "
+                        + node.quotedId() + " both have " + order
+                        + "): number the nodes by their position in the server list; nothing was built");
             }
         }
     }
@@ -102,10 +103,8 @@ public final class Listing {
             throw new RefusedNodeException(
                     node,
                     ORDER,
-                    "order of node " + node.quotedId() + " must be an integer from 0 to "
-                            + (UNORDERED - 1) + " (was \"" + order
-                            + "\"): number the nodes as the other system lists them;"
-                            + " nothing was built");
+                    "order of node " + node.quotedId() + " must be an integer from 0 to " + (UNORDERED - 1) + " (was \""
+                            + order + "\"): number the nodes by their position in the server list; nothing was built");
         }
         return parsed;
     }

@@ -4,14 +4,14 @@ package dev.clockwise.placement;
  * Fixed-point base-2 logarithms, using integer arithmetic so that results are reproducible in any language.
  *
  * <p>Fraction bits are found by repeated squaring: if the square of a mantissa in [1, 2) reaches 2, the next bit is 1
- * and the square is halved. Mantissas are truncated to 64 bits, so {@link #negated} is monotonic and overestimates by
+ * and the square is halved. Mantissas are truncated to 64 bits, so {@link #negativeLog} is monotonic and overestimates by
  * at most 2^-47. Stateless.
  */
 final class Log2 {
 
     static final int FRACTION_BITS = 48;
 
-    /** The maximum amount by which {@link #negatedLowerBound} underestimates {@link #negated}: 2^-10. */
+    /** The maximum amount by which {@link #negativeLogLowerBound} underestimates {@link #negativeLog}: 2^-10. */
     static final long MAX_BOUND_ERROR = 1L << (FRACTION_BITS - 10);
 
     private static final int TABLE_BITS = 11;
@@ -34,15 +34,15 @@ final class Log2 {
      * Returns -log2(x / 2^64) in units of 2^-48, for unsigned x above 0. The result is non-increasing, from 64 * 2^48
      * for x = 1 down to 1 for the maximum x. Costs 48 multiplications.
      */
-    static long negated(long x) {
+    static long negativeLog(long x) {
         int zeros = Long.numberOfLeadingZeros(x);
         return ((zeros + 1L) << FRACTION_BITS) - fraction(x << zeros);
     }
 
     /**
-     * Returns a lower bound for {@link #negated} that is within {@link #MAX_BOUND_ERROR} of it, using one table lookup.
+     * Returns a lower bound for {@link #negativeLog} that is within {@link #MAX_BOUND_ERROR} of it, using one table lookup.
      */
-    static long negatedLowerBound(long x) {
+    static long negativeLogLowerBound(long x) {
         int zeros = Long.numberOfLeadingZeros(x);
         int index = (int) ((x << zeros << 1) >>> (Long.SIZE - TABLE_BITS));
         return ((zeros + 1L) << FRACTION_BITS) - TABLE[index + 1];

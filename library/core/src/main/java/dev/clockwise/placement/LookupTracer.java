@@ -65,8 +65,9 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
     static LookupTracer ofRing(RingRule rule, Topology topology, ActiveNodes activeNodes) {
         return new LookupTracer(rule.boundary().words(), position -> {
             RingPoints points = new RingPoints(rule, topology, activeNodes);
-            int[] ranks =
-                    points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), activeNodes);
+            int[] ranks = points.count() == 0
+                    ? new int[0]
+                    : pointsInWalkOrder(position, new ArcCompiler(rule, points), activeNodes);
             Stream<Candidate> candidates = IntStream.of(ranks).mapToObj(rank -> {
                 boolean wins = rank == 0 || !points.position(rank - 1).equals(points.position(rank));
                 List<String> beaten = IntStream.range(rank + 1, wins ? points.endOfTie(rank) : rank)
@@ -80,7 +81,7 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
         });
     }
 
-    private static int[] ranksFrom(Position position, ArcCompiler compiler, ActiveNodes activeNodes) {
+    private static int[] pointsInWalkOrder(Position position, ArcCompiler compiler, ActiveNodes activeNodes) {
         RingArcs arcs = compiler.compile(activeNodes);
         int cell = arcs.cellAt(position);
         IntUnaryOperator rankAt = step -> compiler.point(arcs.entryAt(cell, step));
@@ -126,22 +127,23 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
     }
 
     /**
-     * Creates a tracer that lists a slot's owner and then the ranking. {@code reason} explains an owner that does not
-     * rank first.
+     * Creates a tracer that lists a slot's owner and then all nodes in rendezvous order.
+     *
+     * @param reason the text shown if the slot's owner is not its highest-ranked node
      */
     static LookupTracer ofSlots(Arcs slots, ActiveNodes activeNodes, int shift, String reason) {
         return new LookupTracer("the node of its slot", position -> {
             long slot = position.low() >>> shift;
             String name = "slot " + slot + ", ";
             int owner = slots.ownerNumber(slots.cellAt(position));
-            Stream<Candidate> draws = rendezvousCandidates(activeNodes, slot, name);
+            Stream<Candidate> rankedCandidates = rendezvousCandidates(activeNodes, slot, name);
             return new RendezvousScores(activeNodes).bestNode(slot) == owner
-                    ? draws
-                    : Stream.concat(Stream.of(new Candidate(activeNodes.node(owner), name + reason)), draws);
+                    ? rankedCandidates
+                    : Stream.concat(Stream.of(new Candidate(activeNodes.node(owner), name + reason)), rankedCandidates);
         });
     }
 
-    /** Returns all nodes in rendezvous order for an input. */
+    /** Returns all active nodes in rendezvous order for a position or slot number. */
     static Stream<Candidate> rendezvousCandidates(ActiveNodes activeNodes, long input, String prefix) {
         RendezvousScores scores = new RendezvousScores(activeNodes);
         RendezvousScores.RankOrder ranking = scores.ranking(input);

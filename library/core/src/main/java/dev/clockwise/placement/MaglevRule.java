@@ -35,7 +35,7 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
     /** The maximum table size, the largest prime below 2^22. */
     public static final int MAX_TABLE = 4_194_301;
 
-    /** Maglev with the default table size and the native key hash. */
+    /** Maglev with the default table size and key hash. */
     public static final MaglevRule NATIVE = new MaglevRule(PositionHash.NATIVE, DEFAULT_TABLE);
 
     /**
@@ -45,13 +45,13 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
      */
     public MaglevRule {
         if (table > MAX_TABLE || !isPrime(table)) {
-            throw new IllegalArgumentException("table of maglev must be a prime from 2 to " + MAX_TABLE + " (was "
+            throw new IllegalArgumentException("maglev table size must be a prime from 2 to " + MAX_TABLE + " (was "
                     + table + "): the nearest is " + nearestPrime(table));
         }
     }
 
     /**
-     * Creates a rule with the given table size and the native key hash.
+     * Creates a rule with the given table size and the default key hash.
      *
      * @throws IllegalArgumentException if {@code table} is not prime or exceeds {@value #MAX_TABLE}
      */

@@ -21,7 +21,7 @@ import java.util.List;
  */
 public record ModuloRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Modulo placement with the native key hash. */
+    /** Modulo placement with the default key hash. */
     public static final ModuloRule NATIVE = new ModuloRule(PositionHash.NATIVE);
 
     @Override
@@ -37,7 +37,7 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
     @Override
     public Footprint footprint(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        // Always the node count plus one; the call also validates the weights.
+        // The length is always the node count plus one, but computing the array also validates the weights.
         int arrayLength = firstResidues(active).length;
         return new Footprint(active.size(), Footprint.array(arrayLength, Long.BYTES));
     }
@@ -52,12 +52,12 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
     /** Returns whether the reduced integer weights sum to less than 2^63, as {@link #place} requires. */
     public boolean canPlace(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        BigInteger sum = active.stream().map(ModuloRule::scaled).reduce(BigInteger.ZERO, BigInteger::add);
+        BigInteger sum = active.stream().map(ModuloRule::scaledWeight).reduce(BigInteger.ZERO, BigInteger::add);
         return sum.signum() == 0 || sum.divide(commonDivisor(active)).bitLength() <= 63;
     }
 
     private static BigInteger commonDivisor(List<Node> nodes) {
-        return nodes.stream().map(ModuloRule::scaled).reduce(BigInteger.ZERO, BigInteger::gcd);
+        return nodes.stream().map(ModuloRule::scaledWeight).reduce(BigInteger.ZERO, BigInteger::gcd);
     }
 
     /** Returns the prefix sums of the reduced integer weights: each node's first residue, followed by the modulus. */
@@ -66,10 +66,10 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
         long[] firstResidues = new long[nodes.size() + 1];
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < nodes.size(); i++) {
-            sum = sum.add(scaled(nodes.get(i)).divide(gcd));
+            sum = sum.add(scaledWeight(nodes.get(i)).divide(gcd));
             if (sum.bitLength() > 63) {
                 throw new IllegalArgumentException(
-                        "modulo repeats each node by its weight, at most 2^63 - 1 times in total (was " + sum
+                        "modulo weights, scaled to integers, must sum to at most 2^63 - 1 (was " + sum
                                 + " or more): use weights with simpler proportions; nothing was built");
             }
             firstResidues[i + 1] = sum.longValueExact();
@@ -77,7 +77,7 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
         return firstResidues;
     }
 
-    private static BigInteger scaled(Node node) {
+    private static BigInteger scaledWeight(Node node) {
         return BigInteger.valueOf(node.scaledWeight());
     }
 

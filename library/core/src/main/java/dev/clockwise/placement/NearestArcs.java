@@ -13,8 +13,12 @@ import java.util.List;
 final class NearestArcs {
 
     /**
-     * A range of positions owned by the point with the given sorted index. The losers are tied points that own nothing;
-     * a ring walk visits them after this cell.
+     * A range of positions with one owner.
+     *
+     * @param start the first position
+     * @param point the index of the owning point in {@link RingPoints}
+     * @param losers points that own nothing because they lost a tie for their position; a walk along the ring visits
+     *     them after this cell
      */
     record Cell(BigInteger start, int point, List<Integer> losers) {}
 

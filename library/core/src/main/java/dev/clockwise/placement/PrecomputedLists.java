@@ -24,7 +24,8 @@ final class PrecomputedLists {
 
     PrecomputedLists(Partition partition, int copies) {
         if (copies < 1) {
-            throw new IllegalArgumentException("copies of precomputed lists must be 1 or more (was " + copies + ")");
+            throw new IllegalArgumentException(
+                    "the number of copies to precompute must be 1 or more (was " + copies + ")");
         }
         this.copies = copies;
         nodes = partition.nodes().toArray(new Node[0]);
@@ -59,14 +60,16 @@ final class PrecomputedLists {
         return requested >= 0 && requested <= copies;
     }
 
-    /** Returns a cell's preference list. The length must be {@linkplain #covers covered}. */
+    /** Returns a cell's preference list. Requires {@link #covers} to be true for {@code requested}. */
     PreferenceList list(int cell, int requested) {
         Node[] list = new Node[Math.min(requested, listSize)];
         read(cell, list);
         return PreferenceList.of(list, requested);
     }
 
-    /** Writes a cell's preference list and returns its size. The array length must be {@linkplain #covers covered}. */
+    /**
+     * Writes a cell's preference list and returns its size. Requires {@link #covers} to be true for the array length.
+     */
     int read(int cell, Node[] result) {
         int length = Math.min(result.length, listSize);
         for (int i = 0, offset = cell * listSize * charsPerIndex; i < length; i++, offset += charsPerIndex) {

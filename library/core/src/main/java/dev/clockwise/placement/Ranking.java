@@ -14,8 +14,8 @@ public interface Ranking {
     /** How a ranking responds to topology changes. This selects the formula for expected movement. */
     enum Kind {
         /**
-         * Each node gets an independent weighted score, as in rendezvous hashing. Keys move only to or from changed
-         * nodes.
+         * Each node draws an independent pseudorandom score, adjusted by its weight, as in rendezvous hashing. Keys
+         * move only to or from changed nodes.
          */
         DRAW,
         /**
@@ -43,7 +43,8 @@ public interface Ranking {
     /**
      * Creates a ranker for the given nodes.
      *
-     * @param listed at least two active nodes, in list order
+     * @param listed the active nodes, in {@linkplain Listing list order}. If there are fewer than two, the call only
+     *     validates them and the ranker is not used
      * @throws IllegalArgumentException if this ranking does not support the nodes
      */
     Ranker ranker(List<Node> listed);

@@ -12,10 +12,11 @@ import java.util.stream.IntStream;
  * Ownership by weighted rendezvous hashing. A position belongs to the highest-ranked node, and its preference list
  * follows the ranking, spread across zones.
  *
- * <p>A node's expected share is its weight divided by the total weight. Truncated logarithms misassign at most 2^-47 ×
- * total weight / smallest weight of the keys: the wrong node wins only if two costs are within the truncation error,
- * and the gap between the two smallest of n exponential variables is below g with probability at most g × the sum of
- * their rates. If all weights are equal, no logarithms are needed and there is no error.
+ * <p>A node's expected share is its weight divided by the total weight. Weighted scores use fixed-point logarithms,
+ * whose rounding changes the owner of at most a fraction 2^-47 × total weight / smallest weight of the keys. This is
+ * because the owner changes only if the two best scores differ by less than the rounding error g. Scores are
+ * exponentially distributed, so the probability of that is at most g × the sum of their rates. If all weights are
+ * equal, no logarithms are needed and there is no error.
  *
  * <p>Lookups are O(nodes), and each node uses 16 bytes. Immutable and thread-safe.
  */

@@ -23,7 +23,7 @@ import java.util.List;
  */
 public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
-    /** Rendezvous hashing with the native key hash. */
+    /** Rendezvous hashing with the default key hash. */
     public static final RendezvousRule NATIVE = new RendezvousRule(PositionHash.NATIVE);
 
     /**
@@ -37,7 +37,7 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
     static void requireFitsInLong(String type, Space space) {
         if (!space.isNarrow()) {
-            throw new IllegalArgumentException("the space of " + type + " must be at most 2^64 (was " + space
+            throw new IllegalArgumentException("hash space size for " + type + " must be at most 2^64 (was " + space
                     + "): use fewer bytes of the digest");
         }
     }

@@ -68,7 +68,10 @@ final class RendezvousScores {
         return SplitMix64.first(input ^ seeds[node]);
     }
 
-    /** Returns the index of the best node, or the node count if there are none. O(nodes). */
+    /**
+     * Returns the index of the best node. If no node is active, returns 0, which then represents {@link Node#NONE}.
+     * O(nodes).
+     */
     int bestNode(long input) {
         return equalWeights ? nodeWithHighestDraw(input) : nodeWithLowestCost(input);
     }
@@ -143,15 +146,15 @@ final class RendezvousScores {
 
     /** Compares two costs, computing exact logarithms only if cheap bounds are inconclusive. */
     private static int compareCosts(long draw, long weight, long otherDraw, long otherWeight) {
-        long lowerBound = Log2.negatedLowerBound(draw | 1);
-        long otherLowerBound = Log2.negatedLowerBound(otherDraw | 1);
+        long lowerBound = Log2.negativeLogLowerBound(draw | 1);
+        long otherLowerBound = Log2.negativeLogLowerBound(otherDraw | 1);
         if (compareProducts(lowerBound, otherWeight, otherLowerBound + Log2.MAX_BOUND_ERROR, weight) > 0) {
             return 1;
         }
         if (compareProducts(lowerBound + Log2.MAX_BOUND_ERROR, otherWeight, otherLowerBound, weight) < 0) {
             return -1;
         }
-        return compareProducts(Log2.negated(draw | 1), otherWeight, Log2.negated(otherDraw | 1), weight);
+        return compareProducts(Log2.negativeLog(draw | 1), otherWeight, Log2.negativeLog(otherDraw | 1), weight);
     }
 
     /** Compares a * b with c * d without overflow. All arguments must be non-negative. */
@@ -167,14 +170,14 @@ final class RendezvousScores {
 
     /** Returns the preference list for an input. O(nodes + copies log nodes) if there are many zones. */
     PreferenceList preferenceList(long input, int copies) {
-        return isShort(copies)
+        return isShortList(copies)
                 ? preferenceList(bestNode(input), input, copies)
                 : activeNodes.preferenceList(ranking(input), 0, activeNodes.count(), copies);
     }
 
     /** Returns a preference list that starts with {@code owner} and continues in rank order. */
     PreferenceList preferenceList(int owner, long input, int copies) {
-        if (isShort(copies)) {
+        if (isShortList(copies)) {
             Node[] list = new Node[Math.min(copies, activeNodes.count())];
             writePreferenceList(owner, input, list);
             return PreferenceList.of(list, copies);
@@ -184,7 +187,7 @@ final class RendezvousScores {
         return activeNodes.preferenceList(ranking, 0, activeNodes.count(), copies);
     }
 
-    private boolean isShort(int copies) {
+    private boolean isShortList(int copies) {
         return copies >= 1 && copies <= MAX_SHORT_LIST && activeNodes.count() > 0;
     }
 

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The partition used by modulo placement: each active node, in id order, owns one contiguous run of residues, which is
- * its cell.
+ * The partition used by modulo placement. Each active node, in id order, owns one <em>cell</em>: a contiguous range of
+ * residues (remainders of the hash position).
  *
  * <p>A preference list continues with the following nodes in id order. Lookups are O(log nodes), and each node uses 8
  * bytes. Immutable and thread-safe.

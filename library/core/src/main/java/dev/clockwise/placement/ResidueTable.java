@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition used by Maglev: a table with one owner per residue, for at least two nodes.
+ * The lookup table of {@link MaglevRule} and {@link TableRule}, with one owner per residue (hash position modulo the
+ * table size). Used only if at least two nodes are active.
  *
  * <p>A preference list starts with the residue's owner, continues along the table, and ends with any nodes that own no
  * residue, in id order; it is spread across zones. Owner lookups are O(1). Building a list can take O(table) steps if
@@ -91,7 +92,10 @@ final class ResidueTable implements Residues {
         return activeNodes.writePreferenceList(this, cell, modulus + activeNodes.count(), result);
     }
 
-    /** Visits the whole table once, starting at the cell, and then every node in id order. */
+    /**
+     * Returns the node index at a step. The steps cover the whole table once, starting at the cell, and then every node
+     * in id order.
+     */
     @Override
     public int numberAt(int cell, int step) {
         if (step >= modulus) {

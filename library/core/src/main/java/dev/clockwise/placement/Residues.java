@@ -26,21 +26,21 @@ public sealed interface Residues extends Partition, NodeOrder permits ResidueRun
 
     /** Counts each owner's positions below {@code end}, indexed by {@link #ownerNumber}. O(cells). */
     default List<BigInteger> countsBelow(BigInteger end) {
-        BigInteger[] rounds = end.divideAndRemainder(BigInteger.valueOf(modulus()));
-        long rest = rounds[1].longValueExact();
+        BigInteger[] quotientAndRemainder = end.divideAndRemainder(BigInteger.valueOf(modulus()));
+        long remainder = quotientAndRemainder[1].longValueExact();
         long[] residues = new long[nodes().size() + 1];
-        long[] residuesBelowRest = new long[residues.length];
+        long[] residuesBelowRemainder = new long[residues.length];
         for (int cell = 0; cell < cells(); cell++) {
             int owner = ownerNumber(cell);
             long width = first(cell + 1) - first(cell);
             residues[owner] += width;
-            residuesBelowRest[owner] += Math.max(0, Math.min(width, rest - first(cell)));
+            residuesBelowRemainder[owner] += Math.max(0, Math.min(width, remainder - first(cell)));
         }
         List<BigInteger> counts = new ArrayList<>();
         for (int owner = 0; owner < residues.length; owner++) {
-            counts.add(rounds[0]
+            counts.add(quotientAndRemainder[0]
                     .multiply(BigInteger.valueOf(residues[owner]))
-                    .add(BigInteger.valueOf(residuesBelowRest[owner])));
+                    .add(BigInteger.valueOf(residuesBelowRemainder[owner])));
         }
         return counts;
     }

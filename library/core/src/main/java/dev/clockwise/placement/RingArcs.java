@@ -25,8 +25,8 @@ public final class RingArcs implements Arcs, NodeOrder {
     private final ActiveNodes activeNodes;
 
     /**
-     * One entry per cell, followed by one per loser in walk order. A loser has no start position, so its entry stores
-     * its step number in a full walk instead.
+     * The start position of each cell, followed by one entry per loser in walk order. A loser has no start position, so
+     * its entry stores the step at which a walk of the whole ring visits it.
      */
     private final Positions starts;
 
@@ -66,8 +66,8 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     static Footprint footprint(Space space, long points, long nodes) {
         long positionBytes = Footprint.array(points + 1, Long.BYTES);
-        long entries = positionBytes + Footprint.array(points + 1, Integer.BYTES);
-        return new Footprint(points, entries + (space.isNarrow() ? ArcIndex.bytes(points, nodes) : positionBytes));
+        long entryBytes = positionBytes + Footprint.array(points + 1, Integer.BYTES);
+        return new Footprint(points, entryBytes + (space.isNarrow() ? ArcIndex.bytes(points, nodes) : positionBytes));
     }
 
     /** Returns the memory used per point in a large ring, rounded up. */
@@ -153,7 +153,10 @@ public final class RingArcs implements Arcs, NodeOrder {
         return owner(cellCount + number);
     }
 
-    /** Visits the whole ring once and then every node in id order, because a node may have no points. */
+    /**
+     * Returns the node index at a step. The steps cover the whole ring once and then every node in id order, so that
+     * nodes without points are also reached.
+     */
     @Override
     public int numberAt(int cell, int step) {
         return step < cellCount + loserCount ? owners[entryAt(cell, step)] : step - cellCount - loserCount;
@@ -162,9 +165,9 @@ public final class RingArcs implements Arcs, NodeOrder {
     /** Returns the entry visited at a step of the walk that starts at {@code cell}. */
     int entryAt(int cell, int step) {
         int walkCell = mirrorIfDescending(cell);
-        int walkIndex = walkCell + losersBelow(walkCell + 1, true) + step;
+        int walkIndex = walkCell + countLosersBefore(walkCell + 1, true) + step;
         walkIndex -= walkIndex < cellCount + loserCount ? 0 : cellCount + loserCount;
-        int losersBefore = losersBelow(walkIndex, false);
+        int losersBefore = countLosersBefore(walkIndex, false);
         return losersBefore < loserCount && starts.low(cellCount + losersBefore) == walkIndex
                 ? cellCount + losersBefore
                 : mirrorIfDescending(walkIndex - losersBefore);
@@ -175,10 +178,10 @@ public final class RingArcs implements Arcs, NodeOrder {
     }
 
     /**
-     * Counts the losers that are preceded in the walk by fewer than {@code bound} entries, or cells if
-     * {@code countCellsOnly} is set.
+     * Counts the losers whose index in the walk is below {@code bound}. If {@code countCellsOnly} is set, that index
+     * counts only the preceding cells, not the preceding losers.
      */
-    private int losersBelow(int bound, boolean countCellsOnly) {
+    private int countLosersBefore(int bound, boolean countCellsOnly) {
         int from = 0;
         int to = loserCount;
         while (from < to) {

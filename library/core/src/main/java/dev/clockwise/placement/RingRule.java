@@ -50,16 +50,16 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     public static final int LARGEST_MAX_POINTS = 1 << 28;
 
     /**
-     * The native ring, version 1: {@value #DEFAULT_POINTS} points per unit of weight, XXH3-64 and
+     * The default ring, version 1: {@value #DEFAULT_POINTS} points per unit of weight, XXH3-64 and
      * {@link Boundary#AT_OR_AFTER}.
      */
     public static final RingRule NATIVE = of(PositionHash.NATIVE);
 
-    /** The native ring with {@linkplain Node#points() explicit points} instead of points generated from node ids. */
+    /** The default ring with {@linkplain Node#points() explicit points} instead of points generated from node ids. */
     public static final RingRule TOKENS = NATIVE.withGivenPoints();
 
     /**
-     * Range partitioning of the native hash space. A node's explicit points are the starts of its ranges, and a key
+     * Range partitioning with the default key hash. A node's explicit points are the starts of its ranges, and a key
      * belongs to the last start at or before its position, wrapping around to the highest. Weights only distinguish
      * active from drained nodes. A removed node's ranges merge into the preceding ranges.
      */
@@ -83,14 +83,14 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     /**
-     * Creates a ring with native defaults that uses the given hash for keys and labels. Its hash tag and prefix apply
+     * Creates a ring with default settings that uses the given hash for keys and labels. The hash tag and prefix apply
      * only to keys.
      */
     public static RingRule of(PositionHash hash) {
         return new RingRule(hash, LabeledPoints.of(hash), Boundary.AT_OR_AFTER, Tie.LOWEST_ID, DEFAULT_MAX_POINTS);
     }
 
-    /** Creates a native ring with the given number of points per unit of weight. */
+    /** Creates a default ring with the given number of points per unit of weight. */
     public static RingRule ofPoints(int points) {
         return NATIVE.withPoints(points);
     }
@@ -168,7 +168,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return new RingRule(keyHash, pointRule, boundary, tie, maxPoints);
     }
 
-    /** Returns the label settings, or the native defaults if this ring does not use labels. */
+    /** Returns the label settings, or the defaults if this ring does not use labels. */
     private LabeledPoints labels() {
         return pointRule instanceof LabeledPoints labels ? labels : LabeledPoints.of(keyHash);
     }
@@ -182,7 +182,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return isNative() ? "ring" : isTokens() ? "tokens" : isRange() ? "range" : "custom-ring";
     }
 
-    /** Returns whether this is {@link #NATIVE}, ignoring the number of points. */
+    /** Returns whether this is {@link #NATIVE}, ignoring the number of points and {@code maxPoints}. */
     public boolean isNative() {
         return hasLabels() && canonical().equals(ofPoints(points()).canonical());
     }

@@ -52,7 +52,7 @@ final class SlotListCache {
         return size >= 1 && size <= entriesPerSlot + 1;
     }
 
-    /** Writes the first {@code size} nodes of a slot's list. The size must be {@linkplain #covers covered}. */
+    /** Writes the first {@code size} nodes of a slot's list. Requires {@link #covers} to be true for that size. */
     void read(int slot, int owner, Node[] result, int size) {
         result[0] = activeNodes.node(owner);
         for (int i = 1; i < size; i++) {

@@ -30,8 +30,9 @@ final class SlotOwners {
     }
 
     /**
-     * Computes the same result as {@link #compute} incrementally. If a slot's owner is unchanged, it is compared only
-     * with new or reweighted nodes. O(slots × changed nodes + slots of changed nodes × nodes).
+     * Computes the same result as {@link #compute}, starting from the previous table. If a slot's previous owner still
+     * exists with the same weight, only new or reweighted nodes need to be compared with it. O(slots × changed nodes +
+     * slots of changed nodes × nodes).
      */
     static SlotOwners computeIncrementally(Slots before, RendezvousScores scores, List<Node> nodes) {
         Map<String, Integer> oldIndexById = new HashMap<>();
@@ -62,19 +63,19 @@ final class SlotOwners {
     }
 
     private static int bestAmong(RendezvousScores scores, int slot, int previousOwner, List<Integer> changed) {
-        int first = previousOwner;
+        int best = previousOwner;
         for (int node : changed) {
-            if (scores.ranksBefore(slot, node, first)) {
-                first = node;
+            if (scores.ranksBefore(slot, node, best)) {
+                best = node;
             }
         }
-        return first;
+        return best;
     }
 
     /**
-     * Repeatedly moves an overloaded node's lowest-scoring slots to the next node in their ranking, until all nodes are
-     * within capacity. This is deferred acceptance with slots proposing, so the processing order does not matter. It
-     * terminates because the capacities sum to at least the slot count.
+     * Repeatedly moves each overloaded node's lowest-scoring slots to their next-ranked nodes, until all nodes are
+     * within capacity. This is the Gale-Shapley algorithm with slots as proposers, so the processing order does not
+     * matter. It terminates because the capacities sum to at least the slot count.
      */
     void enforceCapacity(List<Node> nodes, BigDecimal capacity) {
         int[] limits = limits(nodes, capacity);

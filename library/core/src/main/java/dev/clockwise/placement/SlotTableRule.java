@@ -51,13 +51,12 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
     public SlotTableRule {
         BigInteger size = keyHash.space().size();
         if (size.compareTo(BigInteger.valueOf(MAX_SLOTS)) > 0) {
-            throw new IllegalArgumentException("slots of a table must be from 1 to " + MAX_SLOTS + " (was a space of "
-                    + keyHash.space() + "): choose a smaller space");
+            throw new IllegalArgumentException("slot count must be from 1 to " + MAX_SLOTS + " (the hash space has "
+                    + keyHash.space() + " positions): choose a smaller space");
         }
         if (size.compareTo(keyHash.range()) > 0) {
-            throw new IllegalArgumentException("slots of a table must be at most the " + keyHash.range()
-                    + " values of its hash, or some slots would be unreachable (was " + size + " slots of " + keyHash
-                    + "): choose fewer slots, or more bytes of a digest");
+            throw new IllegalArgumentException("cannot use " + size + " slots because the key hash " + keyHash
+                    + " has only " + keyHash.range() + " values: use fewer slots or more bytes of the digest");
         }
     }
 
@@ -69,8 +68,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
      */
     public static SlotTableRule ofSlots(int slots) {
         if (slots < 1 || slots > MAX_SLOTS) {
-            throw new IllegalArgumentException(
-                    "slots of a table must be from 1 to " + MAX_SLOTS + " (was " + slots + ")");
+            throw new IllegalArgumentException("slot count must be from 1 to " + MAX_SLOTS + " (was " + slots + ")");
         }
         return new SlotTableRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(slots)));
     }
@@ -155,7 +153,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
                         node,
                         "slots of node " + node.quotedId() + " must be below " + slots() + " (was "
                                 + points.get(points.size() - 1).toBigInteger()
-                                + "): remove it from the node, or choose a larger table");
+                                + "): remove that slot from the node, or choose a larger table");
             }
             for (Position point : points) {
                 int slot = (int) point.low();

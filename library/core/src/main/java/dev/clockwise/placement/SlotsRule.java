@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> capacity) implements PlacementRule {
 
-    /** A table of 2^16 slots (128 KB) with the native key hash and no capacity limit. */
+    /** A table of 2^16 slots (128 KB) with the default key hash and no capacity limit. */
     public static final SlotsRule NATIVE = ofBits(16);
 
     /** The maximum value of {@link #bits}. */
@@ -43,7 +43,7 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     public static final BigDecimal MAX_CAPACITY = new BigDecimal("1000000");
 
     /**
-     * Creates a rule with 2^bits slots and the native key hash.
+     * Creates a rule with 2^bits slots and the default key hash.
      *
      * @param bits from 1 to {@value #MAX_BITS}
      * @throws IllegalArgumentException if bits is out of range
@@ -64,14 +64,15 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     /** Validates the arguments; see {@link #of} and {@link #withCapacity}. */
     public SlotsRule {
         if (bits < 1 || bits > MAX_BITS) {
-            throw new IllegalArgumentException("bits of slots must be from 1 to " + MAX_BITS + " (was " + bits + ")");
+            throw new IllegalArgumentException(
+                    "the number of slot bits must be from 1 to " + MAX_BITS + " (was " + bits + ")");
         }
         Space space = keyHash.space();
         boolean isValid =
                 space.isNarrow() && space.size().bitCount() == 1 && space.size().bitLength() > bits;
         if (!isValid) {
-            throw new IllegalArgumentException("the space of slots must be a power of two from 2^" + bits
-                    + ", the number of slots, to 2^64 (was " + space + "): choose such a space, or fewer bits");
+            throw new IllegalArgumentException("hash space size must be a power of two from 2^" + bits
+                    + ", the number of slots, to 2^64 (was " + space + "): change the space or use fewer slot bits");
         }
         capacity = capacity.map(SlotsRule::normalizeCapacity);
     }
@@ -92,7 +93,7 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
                 && normalized.compareTo(MAX_CAPACITY) <= 0
                 && normalized.scale() <= Node.MAX_WEIGHT_DECIMALS;
         if (!isValid) {
-            throw new IllegalArgumentException("capacity of slots must be from 1 to " + MAX_CAPACITY.toPlainString()
+            throw new IllegalArgumentException("capacity must be from 1 to " + MAX_CAPACITY.toPlainString()
                     + " with at most " + Node.MAX_WEIGHT_DECIMALS + " decimals (was " + capacity
                     + "): a capacity below 1 would leave slots unassigned");
         }
@@ -127,12 +128,12 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         Footprint footprint = footprint(topology);
         ActiveNodes activeNodes = new ActiveNodes(topology);
         if (activeNodes.count() < 2) {
-            return placement(topology, activeNodes, RingArcs.singleOwner(keyHash.space(), activeNodes), footprint);
+            return buildPlacement(topology, activeNodes, RingArcs.singleOwner(keyHash.space(), activeNodes), footprint);
         }
         RendezvousScores scores = new RendezvousScores(activeNodes);
         SlotOwners owners = SlotOwners.compute(scores, 1 << bits);
         capacity.ifPresent(factor -> owners.enforceCapacity(activeNodes.active(), factor));
-        return placement(topology, activeNodes, slots(topology, activeNodes, scores, owners), footprint);
+        return buildPlacement(topology, activeNodes, buildTable(topology, activeNodes, scores, owners), footprint);
     }
 
     /** Updates the table incrementally, unless a capacity limit makes the slots depend on each other. */
@@ -148,14 +149,14 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         Footprint footprint = footprint(after);
         RendezvousScores scores = new RendezvousScores(activeNodes);
         SlotOwners owners = SlotOwners.computeIncrementally(table, scores, activeNodes.active());
-        return placement(after, activeNodes, slots(after, activeNodes, scores, owners), footprint);
+        return buildPlacement(after, activeNodes, buildTable(after, activeNodes, scores, owners), footprint);
     }
 
-    private Slots slots(Topology topology, ActiveNodes activeNodes, RendezvousScores scores, SlotOwners owners) {
+    private Slots buildTable(Topology topology, ActiveNodes activeNodes, RendezvousScores scores, SlotOwners owners) {
         return new Slots(keyHash.space(), activeNodes, scores, owners.toArray(), shift(), topology.replicas());
     }
 
-    private Placement placement(Topology topology, ActiveNodes activeNodes, Arcs arcs, Footprint footprint) {
+    private Placement buildPlacement(Topology topology, ActiveNodes activeNodes, Arcs arcs, Footprint footprint) {
         LookupTracer tracer = LookupTracer.ofSlots(arcs, activeNodes, shift(), "by capacity");
         return new PositionPlacement(topology, keyHash, arcs, footprint, tracer);
     }

@@ -9,10 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Assigns a key to the table entry at its position modulo the table size. Dialects use this rule for systems that
- * repeat servers by weight or map buckets to servers.
+ * Assigns a key to the table entry whose index is the key's hash position modulo the table size. This rule reproduces
+ * other systems that repeat servers by weight or map buckets to servers.
  *
- * <p>Preference lists continue along the table. Lookups are O(1). Immutable and thread-safe.
+ * <p>Replicas go to the owners of the following entries. Lookups are O(1). Immutable and thread-safe.
  *
  * @param keyHash maps keys to positions
  * @param fill generates the table's entries

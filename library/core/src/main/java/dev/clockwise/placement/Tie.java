@@ -20,8 +20,8 @@ public enum Tie {
      */
     LAST_LISTED,
     /**
-     * The n tied points are sorted by their nodes' labels, and the one at index position mod n wins. The others follow
-     * cyclically. Removing a node may therefore move keys between the remaining tied nodes.
+     * The n tied points are sorted by their nodes' labels, and the point at index {@code position % n} wins. The others
+     * follow cyclically. Removing a node may therefore move keys between the remaining tied nodes.
      */
     BY_POSITION;
 
@@ -31,8 +31,8 @@ public enum Tie {
     }
 
     /**
-     * Returns the index of the point with the given rank (0 for the winner) among {@code count} tied points in their
-     * base order.
+     * Returns the index of the point with the given rank (0 for the winner) among {@code count} tied points. The points
+     * must be sorted by node id, list order or label, whichever this rule uses.
      */
     int indexAtRank(Position position, int count, int rank) {
         return switch (this) {

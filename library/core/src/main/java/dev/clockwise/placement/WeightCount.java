@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /** The standard rules for converting weights to point counts, using exact arithmetic. */
 public enum WeightCount implements PointCount {
-    /** Points × weight, rounded half up, with a minimum of one. Used by native rings. */
+    /** Points × weight, rounded half up, with a minimum of one. This is the default. */
     PER_WEIGHT {
         @Override
         public long of(Totals totals, BigDecimal weight) {

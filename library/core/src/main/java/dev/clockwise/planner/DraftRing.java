@@ -17,7 +17,7 @@ import java.util.TreeSet;
  */
 final class DraftRing {
 
-    /** The {@code length} positions up to and including {@code end}, which is the owner's token. */
+    /** An arc of {@code length} positions up to and including {@code end}. The end position is the owner's token. */
     record OwnedArc(BigInteger end, BigInteger length, String owner) {}
 
     static final Comparator<OwnedArc> SHORTEST_FIRST =

@@ -26,8 +26,8 @@ final class GreedyRebalancer {
     private final BigInteger targetArcLength;
 
     /**
-     * The total excess minus the total deficit. Nodes that are already within bounds give or take only enough to cover
-     * this difference.
+     * The number of positions by which nodes exceed their maximums, minus the number by which nodes fall short of their
+     * minimums. Nodes that are already within bounds give or take only enough to cover this difference.
      */
     private BigInteger surplus;
 
@@ -82,7 +82,10 @@ final class GreedyRebalancer {
         }
     }
 
-    /** Splits a long arc if the ring has too few tokens. Otherwise prefers a transfer that adds no token. */
+    /**
+     * Transfers up to {@code limit} positions from the source to the target. Prefers splitting a long arc if the ring
+     * has too few tokens, and otherwise prefers a transfer that adds no token.
+     */
     private void transferPiece(String source, String target, BigInteger limit) {
         OwnedArc longest = ring.ownedBy(source).last();
         BigInteger length = limit.min(targetArcLength);

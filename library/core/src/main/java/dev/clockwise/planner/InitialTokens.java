@@ -22,7 +22,7 @@ final class InitialTokens {
 
     private record PlannedArc(int node, int index, long sortKey) {}
 
-    private static final Comparator<PlannedArc> BY_KEY = Comparator.comparingLong(PlannedArc::sortKey)
+    private static final Comparator<PlannedArc> BY_SORT_KEY = Comparator.comparingLong(PlannedArc::sortKey)
             .thenComparing(PlannedArc::node)
             .thenComparing(PlannedArc::index);
 
@@ -51,11 +51,11 @@ final class InitialTokens {
                                 .divide(targetLength)
                                 .intValueExact()))
                 .toArray();
-        BigInteger largest = Collections.max(shares); // absorbs the rounding remainder
+        BigInteger largest = Collections.max(shares); // the largest share absorbs the rounding remainder
         shares.set(
                 shares.indexOf(largest), largest.add(spaceSize).subtract(NodeAllocation.sum(shares, share -> share)));
         BigInteger end = BigInteger.ZERO;
-        for (PlannedArc arc : order(nodes, arcCounts)) {
+        for (PlannedArc arc : interleaveArcs(nodes, arcCounts)) {
             long parts = arcCounts[arc.node];
             BigInteger length = shares.get(arc.node)
                     .add(BigInteger.valueOf(parts - 1 - arc.index))
@@ -66,7 +66,7 @@ final class InitialTokens {
         return ring;
     }
 
-    private static List<PlannedArc> order(List<Node> nodes, int[] arcCounts) {
+    private static List<PlannedArc> interleaveArcs(List<Node> nodes, int[] arcCounts) {
         Map<String, List<PlannedArc>> zones = new LinkedHashMap<>();
         for (int i = 0; i < arcCounts.length; i++) {
             String zone = nodes.get(i).zone();
@@ -83,14 +83,14 @@ final class InitialTokens {
         List<PlannedArc> order = new ArrayList<>();
         int zone = 0;
         for (List<PlannedArc> arcs : zones.values()) {
-            arcs.sort(BY_KEY);
+            arcs.sort(BY_SORT_KEY);
             long shift = ((long) zone++ << Integer.SIZE) / zones.size();
             for (int rank = 0; rank < arcs.size(); rank++) {
                 PlannedArc arc = arcs.get(rank);
                 order.add(new PlannedArc(arc.node, arc.index, (((long) rank << Integer.SIZE) + shift) / arcs.size()));
             }
         }
-        order.sort(BY_KEY);
+        order.sort(BY_SORT_KEY);
         return order;
     }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The number of ring positions that a node owns, and the range that the planner must bring it into.
+ * The number of ring positions that a node owns, with the bounds that this number must satisfy after planning.
  *
- * @param ideal the number of positions proportional to its weight
+ * @param ideal the number of positions proportional to the node's weight
  * @param min the minimum allowed after planning
  * @param max the maximum allowed after planning
  */
@@ -28,7 +28,7 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
                 .filter(node -> desired.node(node.id()).isEmpty())
                 .forEach(node -> nodes.add(node.withWeight(0)));
         BigInteger totalWeight = sum(nodes, NodeAllocation::weight);
-        boolean grows = totalWeight.compareTo(sum(before.nodes(), NodeAllocation::weight)) >= 0;
+        boolean totalWeightGrows = totalWeight.compareTo(sum(before.nodes(), NodeAllocation::weight)) >= 0;
         List<NodeAllocation> unrestricted = new ArrayList<>();
         List<NodeAllocation> oneWay = new ArrayList<>();
         for (Node node : nodes) {
@@ -37,9 +37,10 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
                     .filter(previous -> previous.scaledWeight() == node.scaledWeight())
                     .isPresent();
             unrestricted.add(allocation);
-            oneWay.add(unchanged ? allocation.oneWay(grows) : allocation);
+            oneWay.add(unchanged ? allocation.restrictDirection(totalWeightGrows) : allocation);
         }
-        // The one-way restriction may be infeasible if the ring was already out of bounds.
+        // If the ring was already out of bounds, it may be impossible to rebalance without moving keys between
+        // unchanged nodes.
         boolean feasible = sum(oneWay, NodeAllocation::min).compareTo(ring.spaceSize()) <= 0
                 && sum(oneWay, NodeAllocation::max).compareTo(ring.spaceSize()) >= 0;
         return feasible ? oneWay : unrestricted;
@@ -62,7 +63,7 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
      * Restricts the node to only giving or only taking positions. All unchanged nodes get the same direction, so no
      * keys move between them.
      */
-    private NodeAllocation oneWay(boolean gives) {
+    private NodeAllocation restrictDirection(boolean gives) {
         BigInteger nearest = owned.max(min).min(max);
         return new NodeAllocation(id, owned, ideal, gives ? min : nearest, gives ? nearest : max);
     }
@@ -76,7 +77,7 @@ record NodeAllocation(String id, BigInteger owned, BigInteger ideal, BigInteger 
         return owned.subtract(max).max(ZERO);
     }
 
-    /** Returns the number of positions missing to reach the minimum. */
+    /** Returns the number of positions that the node needs to reach its minimum. */
     BigInteger deficit() {
         return min.subtract(owned).max(ZERO);
     }

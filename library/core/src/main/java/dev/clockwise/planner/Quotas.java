@@ -32,17 +32,17 @@ final class Quotas {
         /** The node keeps all of its slots. */
         KEEPS_ALL,
         /** The node loses one slot fewer. */
-        GIVES_LESS,
+        LOSES_FEWER,
         /** The node gains one slot more. */
-        TAKES_MORE,
+        GAINS_MORE,
         /** The node gains a slot although it could have stayed unchanged. */
-        TAKES_ONE;
+        GAINS_ONE;
 
         static RoundUpEffect of(int floor, int current) {
             if (current > floor) {
-                return current == floor + 1 ? KEEPS_ALL : GIVES_LESS;
+                return current == floor + 1 ? KEEPS_ALL : LOSES_FEWER;
             }
-            return current < floor ? TAKES_MORE : TAKES_ONE;
+            return current < floor ? GAINS_MORE : GAINS_ONE;
         }
     }
 

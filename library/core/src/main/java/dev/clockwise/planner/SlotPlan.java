@@ -30,7 +30,9 @@ final class SlotPlan {
     /** Each source's index as a target, or {@link #REMOVED}. */
     private final int[] targetIndexOfSource;
 
+    /** The source index of each slot's current owner. */
     private final int[] sources;
+
     private final SlotMoves moves;
 
     /**
@@ -97,7 +99,7 @@ final class SlotPlan {
         for (int rank = 1; rank < before.replicas(); rank++) {
             for (int slot = 0; slot < sources.length; slot++) {
                 if (targetIndexOfSource[sources[slot]] == REMOVED && !moves.isMoved(slot)) {
-                    lists[slot] = rank == 1 ? preferenceIndexes(slot) : lists[slot];
+                    lists[slot] = rank == 1 ? preferenceListAsTargets(slot) : lists[slot];
                     int replica = rank < lists[slot].length ? lists[slot][rank] : REMOVED;
                     moves.offer(slot, replica);
                 }
@@ -105,7 +107,7 @@ final class SlotPlan {
         }
     }
 
-    private int[] preferenceIndexes(int slot) {
+    private int[] preferenceListAsTargets(int slot) {
         return table.owners(table.cellAt(slot), before.replicas()).stream()
                 .mapToInt(this::targetIndex)
                 .toArray();

@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Plans slot tables. Each active node and each zone gets its ideal number of slots, rounded down or up, while moving as
- * few slots as possible. No slots move between unchanged nodes if they have equal weights and no zones; otherwise
+ * Plans slot tables. Each active node and each zone gets its ideal number of slots, rounded down or up, and as few
+ * slots as possible move. No slots move between unchanged nodes if they have equal weights and no zones; otherwise
  * rounding may shift one slot per node. An unbalanced table is rebalanced.
  *
- * <p>An unclaimed slot counts toward its fallback owner, so the plan matches what {@code Movement} reports. Without
- * replication, each source gives contiguous runs to the targets in proportion to their deficits (within two slots),
- * which keeps documents short. With replication, a removed node's slots first go to nodes that already have a replica,
- * then slots go to their highest-ranked node, and only the rest is distributed proportionally. This keeps replicas as
+ * <p>A slot that no node claims is counted for the node that rendezvous hashing assigns it to, so the plan matches what
+ * {@code Movement} reports.
+ *
+ * <p>Without replication, each node with too many slots gives contiguous ranges to the nodes with too few, in
+ * proportion to their deficits (within two slots). This keeps topology documents short. With replication, a removed
+ * node's slots are first offered to nodes that already have a replica. Surplus slots are then offered to their
+ * highest-ranked node in rendezvous order, and only the rest is distributed proportionally. This keeps replicas as
  * balanced as with rendezvous hashing.
  *
  * <p>O(slots log nodes) without replication, otherwise O(slots × nodes). Immutable and thread-safe.

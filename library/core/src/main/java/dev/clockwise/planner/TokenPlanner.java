@@ -35,8 +35,8 @@ public final class TokenPlanner implements Planner {
     private TokenPlanner() {}
 
     /**
-     * Returns whether a ring can be planned: it must have explicit points, and its keys must be uniform over 2^24 to
-     * 2^64 positions.
+     * Returns whether a ring can be planned. The ring must have explicit points and use {@link Boundary#AT_OR_AFTER},
+     * and its keys must be uniformly distributed over a power-of-two space of 2^24 to 2^64 positions.
      */
     static boolean supports(RingRule rule) {
         BigInteger size = rule.keyHash().space().size();
@@ -50,8 +50,8 @@ public final class TokenPlanner implements Planner {
 
     @Override
     public Topology plan(Topology before, Topology desired) {
-        RingRule rule = ruleOf(before);
-        if (!rule.keyHash().equals(ruleOf(desired).keyHash())) {
+        RingRule rule = requireSupportedRule(before);
+        if (!rule.keyHash().equals(requireSupportedRule(desired).keyHash())) {
             throw new IllegalArgumentException("the topology must use the rule " + rule + " (was " + desired.rule()
                     + "): change the rule first; nothing was planned");
         }
@@ -64,7 +64,7 @@ public final class TokenPlanner implements Planner {
                 .withEpoch(desired.epoch());
     }
 
-    private static RingRule ruleOf(Topology topology) {
+    private static RingRule requireSupportedRule(Topology topology) {
         if (topology.rule() instanceof RingRule rule && supports(rule)) {
             return rule;
         }
@@ -86,8 +86,8 @@ public final class TokenPlanner implements Planner {
     }
 
     private static Share toleranceFor(Balance balance) {
-        Share worst = Collections.max(
+        Share maxDeviation = Collections.max(
                 List.of(TOLERANCE, balance.maxOverMean().minusOrZero(ONE), ONE.minusOrZero(balance.minOverMean())));
-        return Collections.min(List.of(worst, MAX_TOLERANCE));
+        return Collections.min(List.of(maxDeviation, MAX_TOLERANCE));
     }
 }

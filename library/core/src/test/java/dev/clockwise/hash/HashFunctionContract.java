@@ -86,7 +86,7 @@ public abstract class HashFunctionContract {
                 .allSatisfy(function -> assertThatIllegalStateException()
                         .isThrownBy(() -> function.number(new byte[1], 0, 1))
                         .withMessage(
-                                "%s gives a digest of %d bytes, not a number: use digest",
+                                "%s produces a %d-byte digest, not a number: call digest() instead",
                                 function, function.digestBytes()));
     }
 }

@@ -70,6 +70,7 @@ class TagPrefixesTest {
             assertThat(parts.names(key).stream().map(name -> position(GROUPED, name)))
                     .doesNotHaveDuplicates();
         }
-        assertThatThrownBy(() -> parts.withTagPrefixes(List.of("#"))).hasMessageContaining("must not begin with #");
+        assertThatThrownBy(() -> parts.withTagPrefixes(List.of("#")))
+                .hasMessageContaining("do not support a tag prefix that starts with #");
     }
 }

@@ -83,7 +83,7 @@ class ArcListTest {
         List<Arc> arcs = Movement.between(ring, ring).arcs();
         assertThatThrownBy(() -> arcs.get(2))
                 .isInstanceOf(IndexOutOfBoundsException.class)
-                .hasMessage("arc must be from 0 to 1 (was 2)");
+                .hasMessage("arc index must be from 0 to 1 (was 2)");
         assertThatThrownBy(() -> arcs.get(-1)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> arcs.remove(0)).isInstanceOf(UnsupportedOperationException.class);
     }

@@ -104,8 +104,8 @@ class LabelTemplateTest {
     void templateRequiresNodePlaceholder() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse("node-{i}"))
-                .withMessage("label must contain {id}, or all nodes would have the same points (was \"node-{i}\"):"
-                        + " write for example {id}#{i}");
+                .withMessage("label \"node-{i}\" must contain {id}, or all nodes would have the same points: use a"
+                        + " template such as {id}#{i}");
         assertThatIllegalArgumentException().isThrownBy(() -> LabelTemplate.parse(""));
         assertThatIllegalArgumentException().isThrownBy(() -> LabelTemplate.parse("{{id}}"));
     }
@@ -116,10 +116,10 @@ class LabelTemplateTest {
         String placeholder = template.substring(4);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse(template))
-                .withMessage("label has the unknown placeholder " + placeholder + " (was \"" + template
-                        + "\"): use one of {i}, {i+1}, {i:le32}, {id}, {name}, {server}, {server:short}, {server:long},"
-                        + " {server:host}, {server:port}, {unix}, {socket}, {socket:bare}, {host}, {host:short},"
-                        + " {ip:short}, {port}, {index}");
+                .withMessage("unknown placeholder " + placeholder + " in label \"" + template
+                        + "\": use one of {i}, {i+1}, {i:le32}, {id}, {name}, {server}, {server:short},"
+                        + " {server:long}, {server:host}, {server:port}, {unix}, {socket}, {socket:bare}, {host},"
+                        + " {host:short}, {ip:short}, {port}, {index}");
     }
 
     @Test
@@ -149,7 +149,8 @@ class LabelTemplateTest {
                 .withMessageContaining("would read as two alternatives");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.firstOf("{id}", "{i}{id}"))
-                .withMessageStartingWith("label must not have an alternative after one that matches every node");
+                .withMessageStartingWith(
+                        "label alternative \"{i}{id}\" is unreachable because \"{id}\" matches every node");
         assertThatIllegalArgumentException()
                 .isThrownBy(LabelTemplate::firstOf)
                 .withMessageStartingWith("label must have at least one alternative");
@@ -182,8 +183,7 @@ class LabelTemplateTest {
     void rejectsUnmatchedBraces(String template) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.parse(template))
-                .withMessage(
-                        "label has an unmatched brace (was \"" + template + "\"): write {{ or }} for a literal brace");
+                .withMessage("label \"" + template + "\" has an unmatched brace: write {{ or }} for a literal brace");
     }
 
     @Test

@@ -100,7 +100,7 @@ class MaglevRuleTest {
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MaglevRule.ofTable(table))
-                .withMessage("table of maglev must be a prime from 2 to 4194301 (was " + table + "): the nearest is "
+                .withMessage("maglev table size must be a prime from 2 to 4194301 (was " + table + "): the nearest is "
                         + nearest);
         assertThat(MaglevRule.ofTable(nearest).table()).isEqualTo(nearest);
     }

@@ -119,7 +119,7 @@ class ModuloRuleTest {
         assertThat(sum.bitLength()).isGreaterThan(63);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> modulo(nodes))
-                .withMessage("modulo repeats each node by its weight, at most 2^63 - 1 times in total (was " + sum
+                .withMessage("modulo weights, scaled to integers, must sum to at most 2^63 - 1 (was " + sum
                         + " or more): use weights with simpler proportions; nothing was built");
         Node[] alike = nodes.clone();
         for (int i = 0; i < alike.length; i++) {

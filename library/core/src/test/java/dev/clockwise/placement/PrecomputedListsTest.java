@@ -78,7 +78,7 @@ class PrecomputedListsTest {
         Placement ring = Placement.of(Topology.of(RingRule.ofPoints(20), NODES));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ring.withLists(0))
-                .withMessage("copies of precomputed lists must be 1 or more (was 0)");
+                .withMessage("the number of copies to precompute must be 1 or more (was 0)");
         Placement rendezvous = Placement.of(Topology.of(RendezvousRule.NATIVE, NODES));
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> rendezvous.withLists(2))

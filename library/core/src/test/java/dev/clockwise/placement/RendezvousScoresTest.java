@@ -72,9 +72,10 @@ class RendezvousScoresTest {
     void logarithmsMatchBigIntegerReference() {
         Property.check("logarithms are those of big integers", 400, random -> {
             long x = (random.nextLong() >>> random.nextInt(64)) | 1;
-            long log = Log2.negated(x);
+            long log = Log2.negativeLog(x);
             assertThat(BigInteger.valueOf(log)).isEqualTo(PlainRanking.negatedLog(PlainRanking.unsigned(x)));
-            assertThat(log).isBetween(Log2.negatedLowerBound(x), Log2.negatedLowerBound(x) + Log2.MAX_BOUND_ERROR);
+            assertThat(log)
+                    .isBetween(Log2.negativeLogLowerBound(x), Log2.negativeLogLowerBound(x) + Log2.MAX_BOUND_ERROR);
             double exact = 64 - Math.log(PlainRanking.unsigned(x).doubleValue()) / Math.log(2);
             assertThat(log * 0x1.0p-48 - exact).isBetween(-1e-13, 1e-13 + 0x1.0p-47);
         });
@@ -82,11 +83,11 @@ class RendezvousScoresTest {
 
     @Test
     void logarithmsAreCorrectAtExtremes() {
-        assertThat(Log2.negated(1)).isEqualTo(64L << 48);
-        assertThat(Log2.negated(2)).isEqualTo(63L << 48);
-        assertThat(Log2.negated(Long.MIN_VALUE)).isEqualTo(1L << 48);
-        assertThat(Log2.negated(-1)).isEqualTo(1);
-        assertThat(Log2.negated(3)).isEqualTo((63L << 48) - 164_652_306_267_094L);
+        assertThat(Log2.negativeLog(1)).isEqualTo(64L << 48);
+        assertThat(Log2.negativeLog(2)).isEqualTo(63L << 48);
+        assertThat(Log2.negativeLog(Long.MIN_VALUE)).isEqualTo(1L << 48);
+        assertThat(Log2.negativeLog(-1)).isEqualTo(1);
+        assertThat(Log2.negativeLog(3)).isEqualTo((63L << 48) - 164_652_306_267_094L);
     }
 
     @Test
@@ -95,7 +96,7 @@ class RendezvousScoresTest {
             long x = (random.nextLong() >>> random.nextInt(63)) | 1;
             long step = 1 + random.nextInt(3) * 2L;
             if (Long.compareUnsigned(x + step, x) > 0) {
-                assertThat(Log2.negated(x + step)).isLessThanOrEqualTo(Log2.negated(x));
+                assertThat(Log2.negativeLog(x + step)).isLessThanOrEqualTo(Log2.negativeLog(x));
             }
         });
     }

@@ -382,7 +382,7 @@ class RingRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         rule.footprint(Topology.of(rule, List.of(Node.of("a").withWeight(3), Node.of("b")))))
-                .withMessage("node \"a\" would have 3 points at the same position, because the label \"{id}\""
-                        + " has no {i}: number the labels, or lower its weight; nothing was built");
+                .withMessage("node \"a\" would have 3 points at the same position, because the label \"{id}\" has no"
+                        + " {i}: add {i} to the label, or lower the node's weight; nothing was built");
     }
 }

@@ -124,7 +124,7 @@ class SlotTableRuleTest {
 
     @Test
     void aSlotBeyondTheTableIsRefused() {
-        String message = "slots of node \"a\" must be below 8 (was %s): remove it from the node, or choose a"
+        String message = "slots of node \"a\" must be below 8 (was %s): remove that slot from the node, or choose a"
                 + " larger table; nothing was built";
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(table(8, claiming("a", 7, 8))))
@@ -144,20 +144,19 @@ class SlotTableRuleTest {
         assertThat(SlotTableRule.ofSlots(SlotTableRule.MAX_SLOTS).slots()).isEqualTo(1_048_576);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotTableRule.ofSlots(1_048_577))
-                .withMessage("slots of a table must be from 1 to 1048576 (was 1048577)");
+                .withMessage("slot count must be from 1 to 1048576 (was 1048577)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotTableRule.ofSlots(0))
-                .withMessage("slots of a table must be from 1 to 1048576 (was 0)");
+                .withMessage("slot count must be from 1 to 1048576 (was 0)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SlotTableRule(PositionHash.NATIVE))
-                .withMessage(
-                        "slots of a table must be from 1 to 1048576 (was a space of 2^64): choose a smaller space");
+                .withMessage("slot count must be from 1 to 1048576 (the hash space has 2^64 positions):"
+                        + " choose a smaller space");
         PositionHash byteHash = PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(257));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SlotTableRule(byteHash))
-                .withMessage("slots of a table must be at most the 256 values of its hash, or some slots"
-                        + " would be unreachable (was 257 slots of md5[0:1:big] mod 257): choose fewer"
-                        + " slots, or more bytes of a digest");
+                .withMessage("cannot use 257 slots because the key hash md5[0:1:big] mod 257 has only 256 values: use"
+                        + " fewer slots or more bytes of the digest");
     }
 
     @Test

@@ -147,30 +147,30 @@ class SlotsRuleTest {
     void rejectsInvalidOptions() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.ofBits(0))
-                .withMessage("bits of slots must be from 1 to 24 (was 0)");
+                .withMessage("the number of slot bits must be from 1 to 24 (was 0)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.ofBits(25))
-                .withMessage("bits of slots must be from 1 to 24 (was 25)");
+                .withMessage("the number of slot bits must be from 1 to 24 (was 25)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)), 4))
-                .withMessage(
-                        "the space of slots must be a power of two from 2^4, the number of slots, to 2^64 (was 100):"
-                                + " choose such a space, or fewer bits");
+                .withMessage("hash space size must be a power of two from 2^4, the number of slots, to 2^64"
+                        + " (was 100): change the space or use fewer slot bits");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.of(PositionHash.of(HashFunction.MD5, Space.bits(8)), 9))
-                .withMessageStartingWith("the space of slots must be a power of two from 2^9");
+                .withMessageStartingWith("hash space size must be a power of two from 2^9");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlotsRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)), 9))
-                .withMessageStartingWith("the space of slots must be a power of two from 2^9");
+                .withMessageStartingWith("hash space size must be a power of two from 2^9");
         for (String capacity : List.of("0.999999999", "0", "-1", "1000000.1", "1.0000000001")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> SlotsRule.NATIVE.withCapacity(new BigDecimal(capacity)))
-                    .withMessage("capacity of slots must be from 1 to 1000000 with at most 9 decimals (was " + capacity
+                    .withMessage("capacity must be from 1 to 1000000 with at most 9 decimals (was " + capacity
                             + "): a capacity below 1 would leave slots unassigned");
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RendezvousRule(PositionHash.of(HashFunction.MD5, Space.bits(127))))
-                .withMessage("the space of rendezvous must be at most 2^64 (was 2^127): use fewer bytes of the digest");
+                .withMessage(
+                        "hash space size for rendezvous must be at most 2^64 (was 2^127): use fewer bytes of the digest");
     }
 
     @Test

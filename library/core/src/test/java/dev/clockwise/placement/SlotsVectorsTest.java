@@ -58,7 +58,7 @@ class SlotsVectorsTest {
     @ParameterizedTest
     @MethodSource("logarithms")
     void logarithmsMatchVectors(Object vector) {
-        assertThat(Log2.negated(word(vector, "x"))).isEqualTo(Json.member(vector, "log", Long.class));
+        assertThat(Log2.negativeLog(word(vector, "x"))).isEqualTo(Json.member(vector, "log", Long.class));
     }
 
     static Stream<Object> rendezvous() {
@@ -114,6 +114,6 @@ class SlotsVectorsTest {
                 .contains("9e3779b97f4a7c15")
                 .contains("bf58476d1ce4e5b9")
                 .contains("94d049bb133111eb");
-        assertThat(Log2.negated(3)).isEqualTo((63L << 48) - 164_652_306_267_094L);
+        assertThat(Log2.negativeLog(3)).isEqualTo((63L << 48) - 164_652_306_267_094L);
     }
 }

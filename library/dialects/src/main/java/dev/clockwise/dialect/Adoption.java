@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * Converts a topology that uses another system's rule into a native one with the same owner for every key. No data
- * moves, and later changes can be planned as for any native placement.
+ * Converts a topology that uses another system's placement rule into one that uses a native (Clockwise) rule, with the
+ * same owner for every key. No data moves, and later changes can be planned as for any native placement.
  *
  * <ul>
  *   <li>A ring becomes a ring with explicit points, one wherever the owner changes.
@@ -37,8 +37,8 @@ import java.util.function.LongFunction;
  *   <li>Jump hashing over a node list becomes the {@code jump} type.
  * </ul>
  *
- * <p>If the original rule ignores weights, they are reset to 1. Replica placement may change, because points that lost
- * a tie are dropped.
+ * <p>If the original rule ignores weights, they are reset to 1. Replica placement may change, because only one point is
+ * kept if several share a position.
  */
 public final class Adoption {
 
@@ -88,7 +88,10 @@ public final class Adoption {
         return points.values().stream().mapToLong(List::size).sum();
     }
 
-    /** Creates a ring rule, raising the point limit unless the default allows twice the given number. */
+    /**
+     * Creates a ring rule with explicit points. Raises the point limit if the ring could not double in size under the
+     * default limit.
+     */
     private static RingRule ring(PositionHash hash, long points) {
         boolean fitsDefaultLimit = 2 * points <= RingRule.DEFAULT_MAX_POINTS;
         return RingRule.of(hash)
@@ -122,9 +125,9 @@ public final class Adoption {
         }
         long count = slotCount(residues);
         if (count > SlotTableRule.MAX_SLOTS) {
-            throw new IllegalArgumentException(
-                    "a slot table may have at most " + SlotTableRule.MAX_SLOTS + " slots (was a table of "
-                            + residues.modulus() + "): use weights with simpler proportions; nothing was adopted");
+            throw new IllegalArgumentException("a slot table can have at most " + SlotTableRule.MAX_SLOTS
+                    + " slots, but the modulo table has " + residues.modulus()
+                    + " entries: use weights with simpler proportions; nothing was adopted");
         }
         // Reducing a position modulo a multiple of the table size preserves its table entry.
         requireReducible(hash, count);

@@ -181,7 +181,9 @@ public record Dialect(
         for (String name : overrides.keySet()) {
             if (!names.contains(name)) {
                 throw new IllegalArgumentException(this.name + " has no parameter " + name + ": "
-                        + (names.isEmpty() ? "it has none" : "it has " + String.join(", ", names)));
+                        + (names.isEmpty()
+                                ? "the dialect takes no parameters"
+                                : "the parameters are " + String.join(", ", names)));
             }
         }
         Map<String, String> merged = new LinkedHashMap<>();

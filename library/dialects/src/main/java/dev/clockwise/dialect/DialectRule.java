@@ -29,7 +29,10 @@ import java.util.Optional;
  */
 public final class DialectRule implements PlacementRule {
 
-    /** The ring size limit, enough for 13,000 ketama servers. Dialects have no option to raise it. */
+    /**
+     * The maximum number of ring points, enough for 13,000 ketama servers. Applies unless the dialect's own ring allows
+     * more; users cannot raise it.
+     */
     private static final int MAX_POINTS = 1 << 21;
 
     private final Dialect dialect;
@@ -138,8 +141,8 @@ public final class DialectRule implements PlacementRule {
                     throw new RefusedNodeException(
                             node,
                             attribute.name(),
-                            "node " + node.quotedId() + " must have " + attribute.name() + " in the " + dialect.name()
-                                    + " placement (it has none): set it to " + attribute.words()
+                            "node " + node.quotedId() + " must have the \"" + attribute.name() + "\" attribute in the "
+                                    + dialect.name() + " placement: set it to " + attribute.words()
                                     + "; nothing was built");
                 }
             }
@@ -162,9 +165,8 @@ public final class DialectRule implements PlacementRule {
                     throw new RefusedNodeException(
                             node,
                             RefusedNodeException.POINTS,
-                            "token " + ring.keyHash().number(point) + " must belong to one node (was listed by "
-                                    + other.quotedId() + " and " + node.quotedId()
-                                    + "): remove it from one of them; nothing was built");
+                            "token " + ring.keyHash().number(point) + " is listed by both " + other.quotedId() + " and "
+                                    + node.quotedId() + ": remove it from one of them; nothing was built");
                 }
             }
         }

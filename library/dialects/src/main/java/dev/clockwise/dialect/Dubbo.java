@@ -30,13 +30,13 @@ final class Dubbo {
                 values -> ring(values.number("nodes"))));
     }
 
-    private static PlacementRule ring(int nodes) {
-        if (nodes < POINTS_PER_LABEL) {
+    private static PlacementRule ring(int pointsPerServer) {
+        if (pointsPerServer < POINTS_PER_LABEL) {
             throw new IllegalArgumentException(
-                    "nodes must be at least " + POINTS_PER_LABEL + " (was " + nodes + "): raise it");
+                    "the \"nodes\" parameter must be at least " + POINTS_PER_LABEL + " (was " + pointsPerServer + ")");
         }
         return Libmemcached.md5Ring("{server}{i}", KeyHashes.KETAMA_MD5)
-                .withPoints(nodes / POINTS_PER_LABEL * POINTS_PER_LABEL)
+                .withPoints(pointsPerServer / POINTS_PER_LABEL * POINTS_PER_LABEL)
                 .withCount(WeightCount.FIXED)
                 .withTie(Tie.LAST_LISTED);
     }

@@ -138,7 +138,7 @@ final class Envoy {
         int size = values.number("tableSize");
         if (size > MAX_TABLE_SIZE || !BigInteger.valueOf(size).isProbablePrime(50)) {
             throw new IllegalArgumentException(
-                    "tableSize must be a prime number up to " + MAX_TABLE_SIZE + " (was " + size + "): choose another");
+                    "tableSize must be a prime number up to " + MAX_TABLE_SIZE + " (was " + size + ")");
         }
         return new TableRule(keyHash, new EnvoyMaglev(size));
     }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active nodes in Envoy's or gRPC's iteration order, with weights normalized by the same double-precision steps.
+ * The active nodes in the order in which Envoy or gRPC iterates over them. Weights are normalized with the same
+ * double-precision operations as in those systems.
  */
 record EnvoyHosts(List<Host> hosts) {
 

@@ -33,8 +33,8 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
      */
     EnvoyPoints {
         if (minRingSize > maxRingSize) {
-            throw new IllegalArgumentException("the minimum ring size must not exceed the maximum (was " + minRingSize
-                    + ", " + maxRingSize + "): correct one");
+            throw new IllegalArgumentException(
+                    "the minimum ring size (" + minRingSize + ") must not exceed the maximum (" + maxRingSize + ")");
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
 record FloatJump() implements Ranking {
 
     private static final long MULTIPLIER = 2862933555777941757L;
-    private static final double MAX_DRAW = 1L << 31;
+    private static final double TWO_POW_31 = 1L << 31;
 
     @Override
     public String canonical() {
@@ -47,7 +47,7 @@ record FloatJump() implements Ranking {
         while (next < nodeCount) {
             last = next;
             state = state * MULTIPLIER + 1;
-            next = Math.floor((last + 1) * (MAX_DRAW / ((state >>> 33) + 1)));
+            next = Math.floor((last + 1) * (TWO_POW_31 / ((state >>> 33) + 1)));
         }
         return (int) last;
     }

@@ -134,7 +134,8 @@ final class Haproxy {
         boolean avalanche = values.is("avalanche", "yes");
         if (avalanche && values.is("function", XXH32_CONVERTER)) {
             throw new IllegalArgumentException(
-                    "avalanche with the function none is not verified (both were requested): omit one");
+                    "\"avalanche: yes\" with \"function: xxh32\" has not been verified against HAProxy:"
+                            + " remove one of the two parameters");
         }
         Map<String, PositionHash> hashes = avalanche ? AVALANCHE_HASHES : BASE_HASHES;
         return values.is("function", DEFAULT)

@@ -23,10 +23,11 @@ final class HaproxyIds {
 
     /**
      * Returns the server id of every node, including drained ones, keyed by node id. HAProxy keeps a counter that
-     * starts at 1 and increases with each server. A server without an explicit id advances it to the next unused value
-     * and takes that.
+     * starts at 1 and increases with each server. For a server without an explicit id, the counter skips values that
+     * are already in use, and its value becomes the id.
      *
-     * @throws IllegalArgumentException if an id is invalid or duplicated, or a node has neither an id nor an order
+     * @throws IllegalArgumentException if an id is invalid or duplicated, or a node has neither a {@code serverId} nor
+     *     an {@code order} attribute
      */
     static Map<String, Integer> of(Topology topology) {
         List<Node> listed = Listing.of(topology);
@@ -50,7 +51,7 @@ final class HaproxyIds {
                         node,
                         SERVER_ID,
                         "serverId of node " + node.quotedId() + " must be unique (was " + explicitId
-                                + ", which another node has): correct one; nothing was built");
+                                + ", which another node has): change one of the ids; nothing was built");
             }
         }
         int next = 1;
@@ -61,8 +62,8 @@ final class HaproxyIds {
                             node,
                             Listing.ORDER,
                             "node " + node.quotedId()
-                                    + " must have order or serverId, because HAProxy numbers servers by position"
-                                    + " (it has neither): set one of them; nothing was built");
+                                    + " must have an \"order\" or \"serverId\" attribute, because HAProxy numbers"
+                                    + " servers by position: set one of them; nothing was built");
                 }
                 while (usedIds.contains(next)) {
                     next++;

@@ -49,7 +49,7 @@ record HaproxyMapTable() implements TableEntries {
             for (WeightGroup group : groups) {
                 group.score += group.weight;
                 long ahead = turnsDue(group.score, entries.length) - turnsDue(best.score, entries.length);
-                if (ahead > 0 || (ahead == 0 && group.next() < best.next())) {
+                if (ahead > 0 || (ahead == 0 && group.peek() < best.peek())) {
                     best = group;
                 }
             }
@@ -76,12 +76,12 @@ record HaproxyMapTable() implements TableEntries {
             this.weight = weight;
         }
 
-        int next() {
+        int peek() {
             return servers.get(turn);
         }
 
         int take(int size) {
-            int server = next();
+            int server = peek();
             turn = (turn + 1) % servers.size();
             score -= turn == 0 ? size : 0;
             return server;
@@ -102,9 +102,9 @@ record HaproxyMapTable() implements TableEntries {
         for (Node node : Listing.active(topology)) {
             long weight = weight(node);
             while (weight != 0) {
-                long rest = divisor % weight;
+                long remainder = divisor % weight;
                 divisor = weight;
-                weight = rest;
+                weight = remainder;
             }
         }
         return divisor;

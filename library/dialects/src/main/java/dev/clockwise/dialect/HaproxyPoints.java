@@ -119,14 +119,18 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
             Matcher address = ADDRESS.matcher(text);
             if (!address.matches()) {
                 throw missingAttribute(
-                        node, "server", "an IPv4 address and a port as its server, as in 10.0.0.1:80", text);
+                        node,
+                        "server",
+                        "an IPv4 address and a port in its \"server\" attribute, as in 10.0.0.1:80",
+                        text);
             }
             return address;
         }
 
         private int port(Node node, Matcher address) {
             if (address.group(5) == null) {
-                throw missingAttribute(node, "server", "a port in its server, as in 10.0.0.1:80", address.group());
+                throw missingAttribute(
+                        node, "server", "a port in its \"server\" attribute, as in 10.0.0.1:80", address.group());
             }
             return Integer.parseInt(address.group(5));
         }
@@ -154,8 +158,7 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         return new RefusedNodeException(
                 node,
                 field,
-                "node " + node.quotedId() + " must have " + expected
-                        + ", because its points are derived from it (was \"" + actual
-                        + "\"): add it; nothing was built");
+                "node " + node.quotedId() + " must have " + expected + " (was \"" + actual
+                        + "\"), because HAProxy derives the points from that value; nothing was built");
     }
 }

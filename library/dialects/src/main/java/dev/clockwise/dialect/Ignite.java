@@ -41,8 +41,8 @@ final class Ignite {
 
     private static PlacementRule rule(int partitions) {
         if (partitions > MAX_PARTITIONS) {
-            throw new IllegalArgumentException("partitions of ignite must be from 1 to " + MAX_PARTITIONS + " (was "
-                    + partitions + "): lower them");
+            throw new IllegalArgumentException(
+                    "partitions of ignite must be from 1 to " + MAX_PARTITIONS + " (was " + partitions + ")");
         }
         boolean isPowerOfTwo = Integer.bitCount(partitions) == 1;
         HashFunction hash = isPowerOfTwo ? DialectHashes.JAVA_HASH_CODE_SPREAD : DialectHashes.JAVA_HASH_CODE_ABS;

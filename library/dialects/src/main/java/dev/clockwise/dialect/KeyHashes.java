@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** 32-bit key hashes, indexed by the names that other systems give them. */
+/** The key hashes of other systems, indexed by the names that those systems use. */
 final class KeyHashes {
 
     /** Ketama's MD5: the first four digest bytes, little-endian. */

@@ -62,16 +62,16 @@ final class Libmemcached {
                         "libmemcached 1.1: KETAMA_WEIGHTED; PHP memcached: OPT_LIBKETAMA_COMPATIBLE",
                         "160 MD5 points per server on average, weighted in single precision",
                         Proof.RUN,
-                        List.of(weightedHash(), PREFIX),
+                        List.of(md5DefaultHashParameter(), PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> weighted(LABEL, keyHash(values))),
+                        values -> weightedRing(LABEL, keyHash(values))),
                 new Dialect(
                         "libmemcached-ketama-spy",
                         "libmemcached 1.1: CONSISTENT_KETAMA_SPY",
                         "like libmemcached-ketama, but labels start with a slash and always include the port",
                         Proof.RUN,
                         List.of(
-                                weightedHash(),
+                                md5DefaultHashParameter(),
                                 Parameter.choice("weighted", "whether KETAMA_WEIGHTED is set", "no", "yes"),
                                 PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -97,7 +97,7 @@ final class Libmemcached {
     }
 
     /** Creates the key hash parameter with MD5 as its default. */
-    private static Parameter weightedHash() {
+    private static Parameter md5DefaultHashParameter() {
         return KeyHashes.parameter("hash", "the key hash", KeyHashes.LIBHASHKIT, "md5");
     }
 
@@ -114,18 +114,19 @@ final class Libmemcached {
         PositionHash pointHash = values.is("pointHash", "")
                 ? keyHash(values)
                 : KeyHashes.get(KeyHashes.LIBHASHKIT, values.get("pointHash"));
-        return new WeightSwitchRule(unweighted(LABEL, keyHash(values), pointHash), weighted(LABEL, keyHash(values)));
+        return new WeightSwitchRule(
+                unweightedRing(LABEL, keyHash(values), pointHash), weightedRing(LABEL, keyHash(values)));
     }
 
     private static PlacementRule spy(Values values) {
         String label = "/{server:long}-{i}";
-        RingRule weighted = weighted(label, keyHash(values));
+        RingRule weighted = weightedRing(label, keyHash(values));
         return values.is("weighted", "yes")
                 ? weighted
-                : new WeightSwitchRule(unweighted(label, keyHash(values), keyHash(values)), weighted);
+                : new WeightSwitchRule(unweightedRing(label, keyHash(values), keyHash(values)), weighted);
     }
 
-    private static RingRule unweighted(String label, PositionHash keyHash, PositionHash pointHash) {
+    private static RingRule unweightedRing(String label, PositionHash keyHash, PositionHash pointHash) {
         return RingRule.of(pointHash)
                 .withKeyHash(keyHash)
                 .withLabel(label)
@@ -134,7 +135,7 @@ final class Libmemcached {
                 .withTie(Tie.FIRST_LISTED);
     }
 
-    static RingRule weighted(String label, PositionHash keyHash) {
+    static RingRule weightedRing(String label, PositionHash keyHash) {
         return md5Ring(label, keyHash).withCount(RoundedPointCount.SHARE_SINGLE);
     }
 

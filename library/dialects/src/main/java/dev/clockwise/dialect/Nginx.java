@@ -18,10 +18,12 @@ import java.util.List;
 /**
  * Defines the dialects (compatible placement rules) for the {@code hash} directive of an nginx upstream.
  *
- * <p>nginx falls back to round robin, which is not reproduced, for an empty key and after 21 attempts that hit down
- * servers. In the ring, a down server is modeled with weight 0, so its keys go to the next point. One difference
- * remains: if another server has a point at exactly the same position, this dialect uses it, whereas nginx has
- * discarded it.
+ * <p>nginx falls back to round robin for an empty key, and after 21 attempts that select down servers. That fallback is
+ * not reproduced.
+ *
+ * <p>In the ring, a down server is modeled with weight 0, so its keys go to the next point. If another server has a
+ * point at exactly the same position as the down server, this dialect uses that point, whereas nginx has discarded it
+ * as a duplicate.
  */
 final class Nginx {
 
@@ -44,7 +46,7 @@ final class Nginx {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> crcChains(POINTS_PER_WEIGHT)),
+                        values -> crcChainRing(POINTS_PER_WEIGHT)),
                 new Dialect(
                         "nginx-hash",
                         "nginx: hash without consistent",
@@ -53,17 +55,17 @@ final class Nginx {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER, DOWN),
-                        values -> new PerTopologyRule(List.of("crc15 with rehash"), Nginx::hash)));
+                        values -> new PerTopologyRule(List.of("crc15 with rehash"), Nginx::moduloRule)));
     }
 
     /** Creates a ring of chained CRC-32 points with the given number per unit of weight. */
-    static PlacementRule crcChains(int points) {
+    static PlacementRule crcChainRing(int points) {
         return RingRule.of(PositionHash.of(HashFunction.CRC32, Space.bits(32)))
                 .withPointRule(new CrcChain(points))
                 .withTie(Tie.FIRST_LISTED);
     }
 
-    private static PlacementRule hash(Topology topology) {
+    private static PlacementRule moduloRule(Topology topology) {
         for (Node node : topology.nodes()) {
             if (node.attribute(NginxRehash.DOWN) != null) {
                 return new KeyedRule(KeyHashes.of(DialectHashes.CRC15), NginxRehash.of(topology));

@@ -47,10 +47,10 @@ record NginxRehash(List<Server> servers) implements Ranking {
                 throw new RefusedNodeException(
                         node,
                         DOWN,
-                        "node " + node.quotedId()
-                                + " must have weight 0, and its attribute down must be its original weight, a"
-                                + " positive integer (was " + node.weight().toPlainString() + ", \"" + down
-                                + "\"): correct it; nothing was built");
+                        "node " + node.quotedId() + " is marked down, so its weight must be 0 (was "
+                                + node.weight().toPlainString()
+                                + ") and its \"down\" attribute must be its original weight, a positive integer (was \""
+                                + down + "\"); nothing was built");
             }
             servers.add(new Server(Long.parseLong(down), false));
         }

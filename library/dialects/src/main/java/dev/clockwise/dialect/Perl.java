@@ -50,10 +50,10 @@ final class Perl {
                                         "distribution", "whether ketama_points is above 0", "modulo", "ketama"),
                                 Parameter.number("ketamaPoints", "ketama_points, if the distribution is ketama", 150)),
                         List.of(Attribute.SERVER, Attribute.ORDER),
-                        Perl::fast));
+                        Perl::memcachedFastRule));
     }
 
-    private static PlacementRule fast(Values values) {
+    private static PlacementRule memcachedFastRule(Values values) {
         if (values.is("distribution", "modulo")) {
             return MODULO;
         }

@@ -5,9 +5,12 @@ import java.math.BigDecimal;
 import java.util.Locale;
 
 /**
- * Point counts that reproduce other systems' floating-point arithmetic step by step. Rounding matters: in single
- * precision, 25 equal servers get 156 points each instead of the intended 160. The {@code SHARE} variants round down to
- * whole labels unless stated otherwise.
+ * Formulas for a node's number of ring points that reproduce other systems' floating-point arithmetic step by step.
+ * Rounding matters: in single precision, 25 equal servers get 156 points each instead of the intended 160.
+ *
+ * <p>A label is a string that is hashed to produce one or more points. In the formulas, "total" is the sum of the
+ * weights and "labels" is the base number of labels per node. The {@code SHARE} variants round down to whole labels
+ * unless stated otherwise.
  */
 public enum RoundedPointCount implements PointCount {
     /** Weight / total × points × nodes, in single precision throughout. */

@@ -37,7 +37,7 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
     static SegmentRule of(PositionHash hash, int segments) {
         if (segments > MAX_SEGMENTS) {
             throw new IllegalArgumentException(
-                    "segments must be from 1 to " + MAX_SEGMENTS + " (was " + segments + "): lower them");
+                    "segments must be from 1 to " + MAX_SEGMENTS + " (was " + segments + ")");
         }
         RingRule ring = RingRule.of(hash)
                 .withPointRule(new SegmentStarts(hash.space(), segments))
@@ -100,15 +100,15 @@ record SegmentRule(RingRule ring, int segments) implements PlacementRule {
                     node,
                     RefusedNodeException.POINTS,
                     "segments of node " + node.quotedId() + " must be below " + segments + " (was "
-                            + segment.toBigInteger() + "): remove it from the node; nothing was built");
+                            + segment.toBigInteger() + "): remove that segment from the node; nothing was built");
         }
         int number = (int) segment.low();
         if (claimed.get(number)) {
             throw new RefusedNodeException(
                     node,
                     RefusedNodeException.POINTS,
-                    "segment " + number + " must belong to one node (was listed by " + node.quotedId()
-                            + " and an earlier node): remove it from one of them; nothing was built");
+                    "segment " + number + " is listed by both " + node.quotedId()
+                            + " and an earlier node: remove it from one of them; nothing was built");
         }
         claimed.set(number);
     }

@@ -27,7 +27,7 @@ record VirtualBucketTable(String map) implements TableEntries {
     VirtualBucketTable {
         if (!map.isEmpty() && !map.matches("\\d{1,7}(,\\d{1,7})*")) {
             throw new IllegalArgumentException(
-                    "map must list the server index of each bucket, as in 0,1,2,0 (was \"" + map + "\")");
+                    "\"map\" must list the server index of each bucket, as in 0,1,2,0 (was \"" + map + "\")");
         }
     }
 
@@ -46,7 +46,8 @@ record VirtualBucketTable(String map) implements TableEntries {
         List<Node> listed = Listing.of(topology);
         if (map.isEmpty()) {
             throw new IllegalArgumentException(
-                    "map is missing: list the server index of each bucket, as in 0,1,2,0; nothing was built");
+                    "the \"map\" parameter is missing: list the server index of each bucket, as in"
+                            + " 0,1,2,0; nothing was built");
         }
         List<Node> buckets = Stream.of(map.split(",", -1))
                 .map(Integer::valueOf)
@@ -61,8 +62,8 @@ record VirtualBucketTable(String map) implements TableEntries {
     private static Node server(List<Node> listed, int index) {
         if (index >= listed.size() || !listed.get(index).isActive()) {
             throw new IllegalArgumentException(
-                    "map refers to server " + index + ", which is not an active server among the " + listed.size()
-                            + " listed: correct it; nothing was built");
+                    "\"map\" refers to server " + index + ", which is not an active server among the " + listed.size()
+                            + " listed: correct the index; nothing was built");
         }
         return listed.get(index);
     }

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Collects candidate changes to the left of two compared topologies, discarding changes that produce an invalid
+ * Collects candidate changes to the left-hand topology of a comparison, discarding changes that produce an invalid
  * topology. Not thread-safe.
  */
 final class CandidateChanges {
 
     private final List<Change> changes = new ArrayList<>();
 
-    /** Adds a change named after its aspect. */
+    /** Adds a change, using the aspect's display name as the name of the change. */
     void add(Aspect aspect, String left, String right, Supplier<Topology> changed) {
         add(aspect, aspect.toString(), left, right, changed);
     }

@@ -3,10 +3,11 @@ package dev.clockwise.difference;
 import dev.clockwise.Share;
 
 /**
- * A change that eliminates at least half of the difference between two placements.
+ * A change that explains some or all of the difference between two placements.
  *
  * @param change the change
- * @param rest the share of keys that still differ after this and all earlier changes
+ * @param rest the share of keys that still differ after this and all earlier changes; in {@link Diagnosis#parts()}, the
+ *     share that differs because of this setting alone
  * @param exact whether {@code rest} is exact rather than measured on sample keys
  */
 public record Cause(Change change, Share rest, boolean exact) {

@@ -33,14 +33,20 @@ import org.jspecify.annotations.Nullable;
 public record Diagnosis(
         List<Cause> causes, Optional<Change> setting, List<Cause> parts, String leftKind, String rightKind) {
 
-    /** The minimum number of recorded owners needed for a diagnosis. Fewer could match some rule by chance. */
+    /**
+     * The minimum number of keys with recorded owners that a diagnosis needs. With fewer keys, a rule could match by
+     * chance.
+     */
     public static final int LEAST_OWNERS = 30;
 
     private static final int MAX_CAUSES = 3;
 
     private static final int SAMPLE_KEYS = 2_000;
 
-    /** Aspects that users can change directly, so no equivalent dialect parameter is searched for. */
+    /**
+     * Aspects that users can change directly. The search for an equivalent dialect parameter is skipped for these
+     * aspects.
+     */
     private static final Set<Aspect> DIRECTLY_CONFIGURABLE =
             Set.of(Aspect.NODES, Aspect.WEIGHTS, Aspect.ATTRIBUTE, Aspect.NAMED_POINTS, Aspect.PARAMETER);
 
@@ -105,8 +111,9 @@ public record Diagnosis(
     }
 
     /**
-     * Returns the nodes that a dialect hashes by id because they lack the {@code server} attribute, if hashing their
-     * addresses instead would change key ownership. May build two placements.
+     * Returns the nodes whose id is hashed because they lack the {@code server} attribute, and whose address differs
+     * from that id. Returns an empty list if hashing the addresses instead would not change any key's owner. May build
+     * two placements.
      */
     public static List<Node> hashedById(Topology topology) {
         List<Node> nodes = topology.nodes().stream()

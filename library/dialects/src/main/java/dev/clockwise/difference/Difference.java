@@ -66,7 +66,10 @@ public record Difference(Share share, Optional<FirstPosition> first) {
         return new Difference(share, share.isZero() ? Optional.empty() : findFirst(left, right, match));
     }
 
-    /** Compares arcs without building flows, because a diagnosis compares large rings many times. */
+    /**
+     * Compares two rings arc by arc. Avoids the cost of building a {@link Movement}, because a diagnosis compares large
+     * rings many times.
+     */
     private static Difference between(Arcs left, Arcs right, NodeMatch match, KeyMeasure measure) {
         int[] leftIndexes = matchIndexes(left, right, match);
         KeyMeasure.Tally differingPositions = measure.tally();

@@ -64,14 +64,14 @@ final class NodeChanges {
         changes.addOrderChanges();
         changes.addAttributeChanges();
         changes.addServerFromAddressChange();
-        NodeChanges others = new NodeChanges(right, left);
-        others.addServerFromAddressChange();
+        NodeChanges rightChanges = new NodeChanges(right, left);
+        rightChanges.addServerFromAddressChange();
         List<Change> all = new ArrayList<>(changes.candidates.changes());
-        others.candidates.changes().forEach(change -> all.add(change.flipped()));
-        NodeChanges rest = new NodeChanges(left, right);
-        rest.addNameChanges();
-        rest.addPointChange();
-        all.addAll(rest.candidates.changes());
+        rightChanges.candidates.changes().forEach(change -> all.add(change.flipped()));
+        NodeChanges nameAndPointChanges = new NodeChanges(left, right);
+        nameAndPointChanges.addNameChanges();
+        nameAndPointChanges.addPointChange();
+        all.addAll(nameAndPointChanges.candidates.changes());
         return all;
     }
 
@@ -87,10 +87,10 @@ final class NodeChanges {
                 describeMembers(left, onlyLeft, onlyRight),
                 describeMembers(right, onlyRight, onlyLeft),
                 () -> {
-                    boolean listed = hasSameListOrder();
+                    boolean sameOrder = hasSameListOrder();
                     List<Node> nodes = new ArrayList<>(onlyRight);
                     counterparts.forEach(
-                            (node, counterpart) -> nodes.add(listed ? withOrderOf(node, counterpart) : node));
+                            (node, counterpart) -> nodes.add(sameOrder ? withOrderOf(node, counterpart) : node));
                     return leftWithNodes(nodes);
                 });
     }
@@ -250,7 +250,10 @@ final class NodeChanges {
         return node.id() + " has none, so its id is hashed, not its address " + NodeMatch.bareAddress(node) + ",";
     }
 
-    /** Returns a copy in which each node without a {@code server} attribute uses its address for it. */
+    /**
+     * Returns a copy in which a missing {@code server} attribute is set to the node's address, if that address differs
+     * from the node's id.
+     */
     static Topology withServersFromAddresses(Topology topology) {
         return mapNodes(
                 topology,

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Proposes changes to the dialect (another system's placement rule) of the left of two compared topologies, or to the
- * dialect's parameters.
+ * Proposes changes to the dialect (another system's placement rule) or dialect parameters of the left-hand topology in
+ * a comparison.
  */
 final class ParameterChanges {
 
@@ -106,7 +106,7 @@ final class ParameterChanges {
         return candidates.changes();
     }
 
-    /** Returns a change to every dialect, with default parameters or one non-default value. */
+    /** Returns changes that switch the topology to each known dialect, with at most one non-default parameter value. */
     static List<Change> alternativeDialects(Topology topology) {
         CandidateChanges candidates = new CandidateChanges();
         String before = topology.rule().type();

@@ -139,8 +139,8 @@ final class RuleChanges {
                             .withPoints(labelsBefore * to.pointsPerLabel())));
             candidates.add(
                     Aspect.DIGEST_BYTES,
-                    from.pointsPerLabel() + " points of each of " + labelsBefore + " digests",
-                    to.pointsPerLabel() + " points of each of " + labelsAfter + " digests",
+                    from.pointsPerLabel() + " points from each of " + labelsBefore + " digests",
+                    to.pointsPerLabel() + " points from each of " + labelsAfter + " digests",
                     leftWithRule(
                             () -> from.withPointsPerLabel(to.pointsPerLabel()).withPoints(to.points())));
         }

@@ -78,8 +78,7 @@ class NginxTest {
         Stream.of(down("b", 1, "x"), down("b", 1, "0"), down("b", 1, "2").withWeight(1))
                 .forEach(node -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> placement(HASH, listed("a", 0), node))
-                        .withMessageContaining(
-                                "must have weight 0, and its attribute down must be its original weight"));
+                        .withMessageContaining("and its \"down\" attribute must be its original weight"));
     }
 
     private static Placement placement(DialectRule rule, Node... nodes) {

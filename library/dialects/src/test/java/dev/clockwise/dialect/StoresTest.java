@@ -180,10 +180,10 @@ class StoresTest {
     void partitionsHaveLimits() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology("ignite", Map.of("partitions", "65001")))
-                .withMessage("partitions of ignite must be from 1 to 65000 (was 65001): lower them");
+                .withMessage("partitions of ignite must be from 1 to 65000 (was 65001)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology("infinispan", Map.of("segments", "65537")))
-                .withMessage("segments must be from 1 to 65536 (was 65537): lower them");
+                .withMessage("segments must be from 1 to 65536 (was 65537)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology("hazelcast", Map.of("partitions", "0")))
                 .withMessage("partitions of hazelcast must be an integer from 1 to 999999999 (was \"0\")");
@@ -206,7 +206,7 @@ class StoresTest {
                         + " nothing was built");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", four, low, high, withSlots("c", 3, 3))))
-                .withMessageStartingWith("segment 3 must belong to one node (was listed by \"c\" and an earlier node)");
+                .withMessageStartingWith("segment 3 is listed by both \"c\" and an earlier node");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", four, low, withSlots("b", 2, 4))))
                 .withMessageStartingWith("segments of node \"b\" must be below 4 (was 4)");

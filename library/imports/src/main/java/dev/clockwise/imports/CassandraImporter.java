@@ -44,7 +44,7 @@ final class CassandraImporter {
         boolean inRows = false;
         // nodetool prints the highest token on its own line above the rows. If its row never appears, the output is
         // truncated.
-        Map<Pool, ConfigToken> lastTokens = new HashMap<>();
+        Map<Pool, ConfigToken> unseenHighestTokens = new HashMap<>();
         for (int line = 1; line <= source.lines().size(); line++) {
             List<ConfigToken> columns = source.tokenizeLine(line);
             String first = columns.isEmpty() ? "" : columns.get(0).text();
@@ -60,12 +60,12 @@ final class CassandraImporter {
                     && !NOTICE.matcher(source.lines().get(line - 1)).matches()) {
                 Map<String, RingNode> nodes = datacenters.getOrDefault(pool, Map.of());
                 if (nodes.isEmpty() && columns.size() == 1) {
-                    lastTokens.put(pool, columns.get(0));
-                } else if (!nodes.isEmpty() && !lastTokens.containsKey(pool) && isUnrelatedLine(columns)) {
+                    unseenHighestTokens.put(pool, columns.get(0));
+                } else if (!nodes.isEmpty() && !unseenHighestTokens.containsKey(pool) && isUnrelatedLine(columns)) {
                     pool.skipLine(line);
                 } else {
                     addRow(pool, nodes, columns);
-                    lastTokens.computeIfPresent(
+                    unseenHighestTokens.computeIfPresent(
                             pool,
                             (unused, last) ->
                                     last.is(columns.get(columns.size() - 1).text()) ? null : last);
@@ -73,9 +73,9 @@ final class CassandraImporter {
             }
         }
         if (datacenters.isEmpty()) {
-            throw source.location(1, 1).error("the output of nodetool ring must have a Datacenter: line (had none)");
+            throw source.location(1, 1).error("the output of nodetool ring must have a \"Datacenter:\" line");
         }
-        lastTokens.forEach((truncated, token) -> truncated.warn(
+        unseenHighestTokens.forEach((truncated, token) -> truncated.warn(
                 token.location(),
                 "the output is truncated (no row has the highest token, " + Formatting.abbreviate(token.text())
                         + "): import the complete output"));
@@ -134,12 +134,14 @@ final class CassandraImporter {
         }
         switch (state.text()) {
             case "Normal" -> {}
-            case "Joining" -> pool.warn(state.location(), node + " was left out: it is joining and owns nothing yet");
+            case "Joining" ->
+                pool.warn(state.location(), node + " was not imported, because it is joining and owns no ranges yet");
             default ->
                 pool.warn(
                         state.location(),
-                        node + " is " + Formatting.abbreviate(state.text())
-                                + ": until that finishes, Cassandra sends writes to both the old and the new owners");
+                        node + " is in state " + Formatting.abbreviate(state.text())
+                                + ": until that operation finishes, Cassandra sends writes to both the old and the"
+                                + " new owners");
         }
     }
 
@@ -151,7 +153,7 @@ final class CassandraImporter {
         requireUniqueTokens(datacenters);
         datacenters.forEach((pool, nodes) -> {
             if (nodes.isEmpty()) {
-                pool.markUnsupported(pool.location(), "it has no tokens");
+                pool.markUnsupported(pool.location(), "the data center has no tokens");
                 return;
             }
             Place firstNodeLocation = nodes.values().iterator().next().address.location();
@@ -216,11 +218,10 @@ final class CassandraImporter {
                         .forEach(ringNode -> ringNode.tokens.forEach((token, tokenColumn) -> {
                             ConfigToken other = owners.putIfAbsent(token, ringNode.address);
                             if (other != null) {
-                                throw tokenColumn.error("token " + token + " must belong to one node (belongs to "
-                                        + Formatting.quoted(other.text()) + " in line "
-                                        + other.location().line() + " and to "
-                                        + Formatting.quoted(ringNode.address.text())
-                                        + ")");
+                                throw tokenColumn.error(
+                                        "token " + token + " is assigned to both " + Formatting.quoted(other.text())
+                                                + " (line " + other.location().line() + ") and "
+                                                + Formatting.quoted(ringNode.address.text()));
                             }
                         })));
     }
@@ -234,7 +235,7 @@ final class CassandraImporter {
         if (!others.isEmpty()) {
             pool.warn(
                     pool.location(),
-                    "the tokens of other data centers were left out (" + Formatting.list(others, 8)
+                    "the tokens of other data centers were ignored (" + Formatting.list(others, 8)
                             + "): the owners match NetworkTopologyStrategy in this data center, but not"
                             + " SimpleStrategy, which uses the tokens of all data centers");
         }

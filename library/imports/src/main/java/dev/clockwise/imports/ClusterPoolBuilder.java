@@ -58,7 +58,7 @@ final class ClusterPoolBuilder {
     /** Returns the finished pool, with remarks about unassigned slots and replicas. */
     Pool build(Place location) {
         if (!pool.hasNodes()) {
-            pool.markUnsupported(location, "it has no masters");
+            pool.markUnsupported(location, "the cluster has no masters");
         }
         int missing = SLOTS - assignedSlots.cardinality();
         if (missing > 0) {
@@ -75,7 +75,7 @@ final class ClusterPoolBuilder {
             pool.note(
                     location,
                     Formatting.plural(replicaCount, "replica was", "replicas were")
-                            + " left out: replicas serve the slots of their masters");
+                            + " not imported: replicas serve the slots of their masters");
         }
         return pool;
     }

@@ -85,7 +85,10 @@ final class ConfigFields {
         return new ConfigToken(isNumber ? byNumber.get(Integer.parseInt(text)) : text, found.location());
     }
 
-    /** Returns the items of a repeated field, or none if it is absent. As in Envoy, a mapping is a list of one. */
+    /**
+     * Returns the items of a repeated field, or an empty list if the field is absent. As in Envoy, a single mapping is
+     * treated as a one-item list.
+     */
     static List<Value> items(@Nullable Mapping mapping, String name) {
         Value found = mapping == null ? null : find(mapping, name);
         if (found instanceof Mapping) {

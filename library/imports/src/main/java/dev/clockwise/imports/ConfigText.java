@@ -28,7 +28,8 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
             Pattern.compile("(?m)^[ \\t]*+(?:server[ \\t]++[^{\\s]|(?:- ++|\")[^\\s:]++:\\d)");
 
     private static final Pattern TOKEN = Pattern.compile("\\S+");
-    private static final Pattern VERSION = Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
+    private static final Pattern CLOCKWISE_VERSION_FIELD =
+            Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
 
     static ConfigText of(String name, byte[] bytes) {
         // Concatenated files can have byte order marks in the middle.
@@ -86,7 +87,7 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
 
     /** Returns whether the text has the {@code clockwise} version field. */
     boolean isClockwiseDocument() {
-        return hasLine(VERSION);
+        return hasLine(CLOCKWISE_VERSION_FIELD);
     }
 
     Place location(int line, int column) {

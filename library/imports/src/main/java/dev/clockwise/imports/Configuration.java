@@ -70,8 +70,8 @@ public record Configuration(String name, List<Pool> pools) {
         if (!names.contains(poolName)) {
             throw new DocumentException(
                     name,
-                    "has no pool " + Formatting.quoted(poolName) + ": it has "
-                            + (names.isEmpty() ? "none" : Formatting.list(names, 20)));
+                    "has no pool " + Formatting.quoted(poolName) + " (available pools: "
+                            + (names.isEmpty() ? "none" : Formatting.list(names, 20)) + ")");
         }
         return pools.get(names.indexOf(poolName));
     }

@@ -112,11 +112,11 @@ final class ConfigurationReader {
             for (Pool pool : pools) {
                 pool.note(pool.location(), origin);
                 entry.related()
-                        .ifPresent(
-                                other -> pool.warn(
-                                        pool.location(),
-                                        "the entry " + Formatting.quoted(other)
-                                                + " was left out: if it belongs to this configuration, join the two in one file"));
+                        .ifPresent(other -> pool.warn(
+                                pool.location(),
+                                "the entry " + Formatting.quoted(other)
+                                        + " was ignored: if it belongs to this configuration, combine both"
+                                        + " entries in one file"));
             }
             return pools;
         } catch (DocumentException e) {

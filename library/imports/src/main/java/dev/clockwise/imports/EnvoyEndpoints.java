@@ -39,15 +39,15 @@ final class EnvoyEndpoints {
 
     private final Pool pool;
     private final EnvoyPolicy policy;
-    private final String type;
+    private final String discoveryType;
     private int localityCount;
     private int endpointCount;
     private int healthyCount;
 
-    EnvoyEndpoints(Pool pool, EnvoyPolicy policy, String type) {
+    EnvoyEndpoints(Pool pool, EnvoyPolicy policy, String discoveryType) {
         this.pool = pool;
         this.policy = policy;
-        this.type = type;
+        this.discoveryType = discoveryType;
     }
 
     /** Adds the cluster's endpoints to the pool, or marks the pool as unsupported if it has none. */
@@ -57,11 +57,12 @@ final class EnvoyEndpoints {
         if (assignment == null || assignment.find("endpoints") == null) {
             pool.markUnsupported(
                     cluster.place(),
-                    type.equals("EDS")
-                            ? "its endpoints come from a management server (EDS): they are not in this file"
+                    discoveryType.equals("EDS")
+                            ? "the endpoints come from a management server (EDS) and are not in this file"
                             : cluster.find("hosts") != null
-                                    ? "it lists hosts, as version 2 of the API did: write them as load_assignment"
-                                    : "it has no load_assignment with endpoints");
+                                    ? "the cluster uses the \"hosts\" field of the v2 API: convert it to"
+                                            + " load_assignment"
+                                    : "the cluster has no load_assignment with endpoints");
             return;
         }
         for (Value locality : ConfigFields.items(assignment, "endpoints")) {
@@ -69,7 +70,7 @@ final class EnvoyEndpoints {
             addLocality(locality.mapping("a locality of endpoints"));
         }
         if (!pool.hasNodes()) {
-            pool.markUnsupported(cluster.place(), "it has no endpoints");
+            pool.markUnsupported(cluster.place(), "the cluster has no endpoints");
         }
         ConfigToken factor = ConfigFields.scalar(ConfigFields.mapping(assignment, "policy"), "overprovisioning_factor");
         long percent = factor == null
@@ -79,7 +80,8 @@ final class EnvoyEndpoints {
             pool.warn(
                     cluster.place(),
                     "only " + healthyCount + " of " + endpointCount
-                            + " endpoints are healthy: Envoy may then send keys to the others, or to the next priority");
+                            + " endpoints are healthy, so Envoy might send keys to unhealthy endpoints or to the"
+                            + " next priority level");
         }
     }
 
@@ -90,7 +92,7 @@ final class EnvoyEndpoints {
             pool.note(
                     priority.location(),
                     "endpoints of priority " + priority.text()
-                            + " were left out: they receive keys only while higher-priority endpoints fail");
+                            + " were not imported: they receive keys only while higher-priority endpoints are failing");
             return;
         }
         if (ConfigFields.find(locality, "lb_endpoints") == null) {
@@ -157,12 +159,12 @@ final class EnvoyEndpoints {
             if (hostname != null && !hostname.text().isEmpty()) {
                 return hostname.text();
             }
-            if (type.endsWith("_DNS")) {
+            if (discoveryType.endsWith("_DNS")) {
                 return host(address);
             }
             pool.markUnsupported(
                     location, "use_hostname_for_hashing needs a hostname for endpoint " + Formatting.quoted(address));
-        } else if (type.endsWith("_DNS") && !isIp(address)) {
+        } else if (discoveryType.endsWith("_DNS") && !isIp(address)) {
             pool.markUnsupported(
                     location,
                     "Envoy hashes the IP address that " + Formatting.quoted(address)
@@ -197,8 +199,8 @@ final class EnvoyEndpoints {
         ConfigToken host = ConfigFields.scalar(socket, "address");
         ConfigToken port = ConfigFields.scalar(socket, "port_value");
         if (host == null || port == null) {
-            throw location.error("an endpoint must have either a socket_address with address and port_value, or a"
-                    + " pipe (had neither)");
+            throw location.error(
+                    "an endpoint must have either a socket_address with address and port_value, or a pipe");
         }
         long number = port.integer("port_value", 0, 65_535);
         return (host.text().contains(":") ? "[" + host.text() + "]" : host.text()) + ":" + number;

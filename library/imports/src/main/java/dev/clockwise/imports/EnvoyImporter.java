@@ -41,9 +41,9 @@ final class EnvoyImporter {
             "lbSubsetConfig", "requests with metadata go to a subset of the endpoints",
             "outlierDetection", "while an endpoint is ejected, Envoy redistributes its keys to the others",
             "clusterType", "an extension determines the endpoints",
-            "namedEndpoints", "it may define more endpoints",
-            "loadBalancerEndpoints", "it may define more endpoints",
-            "ledsClusterLocalityConfig", "it may define more endpoints");
+            "namedEndpoints", "this field can define more endpoints",
+            "loadBalancerEndpoints", "this field can define more endpoints",
+            "ledsClusterLocalityConfig", "this field can define more endpoints");
 
     private EnvoyImporter() {}
 
@@ -118,8 +118,9 @@ final class EnvoyImporter {
             throw cluster.place()
                     .error(
                             cluster.find("endpoints") == null
-                                    ? "a cluster must have a name (had none)"
-                                    : "these are endpoints for EDS, without a policy: put them into their cluster as load_assignment");
+                                    ? "a cluster must have a name"
+                                    : "the EDS endpoint list has no load balancing policy: put the list"
+                                            + " into its cluster as load_assignment");
         }
         Pool pool = new Pool(name.text(), cluster.place());
         reportUnusedFields(pool, cluster, IMPORTED_FIELDS);
@@ -127,7 +128,8 @@ final class EnvoyImporter {
         if (extension != null && extension.is("envoy.clusters.redis")) {
             pool.markUnsupported(
                     extension.location(),
-                    "it is a Redis Cluster, which needs no import: use -t cluster://HOST:PORT with one of its endpoints");
+                    "the endpoints form a Redis Cluster, which needs no import: use -t"
+                            + " cluster://HOST:PORT with one of the endpoints");
             return pool;
         }
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.applyTo(pool, cluster));
@@ -147,7 +149,7 @@ final class EnvoyImporter {
             if (effect == null) {
                 pool.ignore(name);
             } else {
-                pool.warn(name.location(), name.text() + " was left out: " + effect);
+                pool.warn(name.location(), name.text() + " was ignored: " + effect);
             }
         }
     }

@@ -44,16 +44,17 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
     private static final List<String> POINT_HASHES = List.of("DEFAULT_HASH", "XX_HASH", "MURMUR_HASH_2");
 
     /**
-     * Sets the pool's dialect (the placement rule that reproduces Envoy's) from the cluster's policy. If the policy is
-     * not hash-based, marks the pool as unsupported and returns null.
+     * Sets the pool's dialect (the placement rule that reproduces Envoy's) from the cluster's policy, and returns the
+     * settings for importing endpoints. If the policy is not hash-based, marks the pool as unsupported and returns
+     * null.
      *
-     * @param redis whether the cluster is behind the Redis proxy filter
+     * @param behindRedisProxy whether the cluster is behind the Redis proxy filter
      */
-    static @Nullable EnvoyPolicy of(Pool pool, Mapping cluster, boolean redis) {
+    static @Nullable EnvoyPolicy of(Pool pool, Mapping cluster, boolean behindRedisProxy) {
         Mapping policies = ConfigFields.mapping(cluster, "load_balancing_policy");
         Mapping common = ConfigFields.mapping(cluster, "common_lb_config");
         if (policies != null) {
-            return fromTypedPolicy(pool, policies, common, redis);
+            return fromTypedPolicy(pool, policies, common, behindRedisProxy);
         }
         ConfigToken policy = ConfigFields.enumValue(cluster, "lb_policy", POLICIES);
         if (policy == null) {
@@ -64,11 +65,14 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         return switch (policy.text()) {
             case "RING_HASH" -> {
                 useRingHash(
-                        pool, ConfigFields.mapping(cluster, "ring_hash_lb_config"), POINT_HASHES.subList(1, 3), redis);
+                        pool,
+                        ConfigFields.mapping(cluster, "ring_hash_lb_config"),
+                        POINT_HASHES.subList(1, 3),
+                        behindRedisProxy);
                 yield readHashingOptions(pool, policy.location(), common, null);
             }
             case "MAGLEV" -> {
-                useMaglev(pool, ConfigFields.mapping(cluster, "maglev_lb_config"), redis);
+                useMaglev(pool, ConfigFields.mapping(cluster, "maglev_lb_config"), behindRedisProxy);
                 yield readHashingOptions(pool, policy.location(), common, null);
             }
             default -> {
@@ -84,32 +88,33 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
      * Reads only the first policy. Envoy uses the first that it supports; the rest are fallbacks for older versions.
      */
     private static @Nullable EnvoyPolicy fromTypedPolicy(
-            Pool pool, Mapping policies, @Nullable Mapping common, boolean redis) {
+            Pool pool, Mapping policies, @Nullable Mapping common, boolean behindRedisProxy) {
         for (Value entry : ConfigFields.items(policies, "policies")) {
             Mapping extension = ConfigFields.mapping(entry.mapping("a policy"), "typed_extension_config");
             Mapping config = ConfigFields.mapping(extension, "typed_config");
             ConfigToken type = ConfigFields.scalar(config, "@type");
             String name = type == null ? "" : type.text();
             if (name.endsWith("ring_hash.v3.RingHash")) {
-                useRingHash(pool, config, POINT_HASHES, redis);
+                useRingHash(pool, config, POINT_HASHES, behindRedisProxy);
                 return readHashingOptions(pool, entry.place(), common, config);
             }
             if (name.endsWith("maglev.v3.Maglev")) {
-                useMaglev(pool, config, redis);
+                useMaglev(pool, config, behindRedisProxy);
                 return readHashingOptions(pool, entry.place(), common, config);
             }
             pool.markUnsupported(
                     type == null ? entry.place() : type.location(),
-                    "its first policy is " + Formatting.quoted(name)
-                            + ", which does not place keys by a hash as RingHash and Maglev do");
+                    "the first load balancing policy is " + Formatting.quoted(name)
+                            + ", but only RingHash and Maglev can be imported");
             return null;
         }
-        pool.markUnsupported(policies.place(), "its load_balancing_policy has no policies");
+        pool.markUnsupported(policies.place(), "load_balancing_policy has no policies");
         return null;
     }
 
-    private static void useRingHash(Pool pool, @Nullable Mapping config, List<String> hashes, boolean redis) {
-        pool.setDialect(redis ? "envoy-redis-ring-hash" : "envoy-ring-hash");
+    private static void useRingHash(
+            Pool pool, @Nullable Mapping config, List<String> hashes, boolean behindRedisProxy) {
+        pool.setDialect(behindRedisProxy ? "envoy-redis-ring-hash" : "envoy-ring-hash");
         EnvoyImporter.reportUnusedFields(pool, config, RING_HASH_FIELDS);
         readSize(pool, config, "minimum_ring_size", 1, 8_388_608);
         readSize(pool, config, "maximum_ring_size", 1, 8_388_608);
@@ -120,8 +125,8 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         }
     }
 
-    private static void useMaglev(Pool pool, @Nullable Mapping config, boolean redis) {
-        pool.setDialect(redis ? "envoy-redis-maglev" : "envoy-maglev");
+    private static void useMaglev(Pool pool, @Nullable Mapping config, boolean behindRedisProxy) {
+        pool.setDialect(behindRedisProxy ? "envoy-redis-maglev" : "envoy-maglev");
         EnvoyImporter.reportUnusedFields(pool, config, MAGLEV_FIELDS);
         readSize(pool, config, "table_size", 2, 5_000_011);
     }
@@ -150,7 +155,7 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
                 pool.warn(
                         factor.location(),
                         "hash_balance_factor " + factor.text()
-                                + " was left out: Envoy redirects requests from an overloaded endpoint to another");
+                                + " was ignored: Envoy redirects requests from an overloaded endpoint to another");
             }
         }
         boolean hostname = ConfigFields.isTrue(commonHashing, "use_hostname_for_hashing")

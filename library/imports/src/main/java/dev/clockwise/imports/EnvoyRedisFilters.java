@@ -30,7 +30,7 @@ final class EnvoyRedisFilters {
 
     private final Map<String, List<ClusterUse>> uses = new HashMap<>();
 
-    /** The locations at which other filters reference each cluster. */
+    /** The first location at which each cluster is referenced outside a Redis filter. */
     private final Map<String, Place> otherUses = new HashMap<>();
 
     private final boolean usesLds;
@@ -45,7 +45,7 @@ final class EnvoyRedisFilters {
         if (value instanceof Sequence list) {
             list.items().forEach(this::visit);
         } else if (value instanceof Mapping mapping) {
-            if (isFilter(mapping)) {
+            if (isRedisFilter(mapping)) {
                 addFilter(mapping);
                 return;
             }
@@ -58,7 +58,7 @@ final class EnvoyRedisFilters {
     }
 
     /** Recognizes the filter by its fields, because its name and type vary between Envoy versions. */
-    private static boolean isFilter(Mapping mapping) {
+    private static boolean isRedisFilter(Mapping mapping) {
         return ConfigFields.find(mapping, "prefix_routes") != null
                 || (mapping.find("settings") instanceof Mapping settings
                         && ConfigFields.find(settings, "op_timeout") != null);
@@ -100,8 +100,8 @@ final class EnvoyRedisFilters {
     }
 
     /**
-     * Returns whether the cluster is behind a Redis filter and, if so, applies that filter's settings and warnings to
-     * the pool.
+     * Returns whether the cluster is behind a Redis filter, or is assumed to be because it looks like Redis. If so,
+     * applies the filter's settings and warnings to the pool.
      */
     boolean applyTo(Pool pool, Mapping cluster) {
         List<ClusterUse> clusterUses = uses.getOrDefault(pool.name(), List.of());
@@ -126,20 +126,20 @@ final class EnvoyRedisFilters {
                     "another filter also uses this cluster and hashes differently: the topology follows"
                             + " redis_proxy");
         }
-        clusterUses.forEach(use -> report(pool, use, clusterUses.get(0)));
+        clusterUses.forEach(use -> applyFilterSettings(pool, use, clusterUses.get(0)));
         readConnection(pool, cluster);
         return true;
     }
 
     private static boolean looksLikeRedis(Mapping cluster) {
-        return options(cluster) != null
+        return redisProtocolOptions(cluster) != null
                 || anyScalarMatches(ConfigFields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
                 || anyScalarMatches(
                         ConfigFields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
                 || anyScalarMatches(ConfigFields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
     }
 
-    private static @Nullable Mapping options(Mapping cluster) {
+    private static @Nullable Mapping redisProtocolOptions(Mapping cluster) {
         return ConfigFields.mapping(ConfigFields.mapping(cluster, "typed_extension_protocol_options"), FILTER);
     }
 
@@ -157,23 +157,24 @@ final class EnvoyRedisFilters {
         return ConfigFields.isTrue(ConfigFields.mapping(use.filter, "settings"), "enable_hashtagging");
     }
 
-    private static void report(Pool pool, ClusterUse use, ClusterUse first) {
+    private static void applyFilterSettings(Pool pool, ClusterUse use, ClusterUse first) {
         if (usesHashTags(use) != usesHashTags(first)) {
             pool.warn(
                     use.location,
-                    "enable_hashtagging of this filter was left out: the topology follows the filter in line "
+                    "enable_hashtagging of this filter was ignored: the topology follows the filter in line "
                             + first.filter.place().line());
         } else if (usesHashTags(use)) {
             pool.setParameter("hashTagging", use.location, "yes");
         }
         if (use.hasOtherClusters) {
-            pool.warn(use.location, "prefix_routes were left out: they send some keys to other clusters");
+            pool.warn(use.location, "prefix_routes was ignored: the routes send some keys to other clusters");
         }
         ConfigToken prefix = ConfigFields.scalar(use.route, "prefix");
         if (prefix != null && ConfigFields.isTrue(use.route, "remove_prefix")) {
             pool.warn(
                     prefix.location(),
-                    "remove_prefix was left out: Envoy hashes a key without " + Formatting.quoted(prefix.text()));
+                    "remove_prefix was ignored: Envoy removes " + Formatting.quoted(prefix.text())
+                            + " from a key before hashing it");
         }
         warnIfPresent(pool, use.route, "key_formatter", "Envoy hashes the reformatted key");
         warnIfPresent(pool, use.route, "read_command_policy", "reads and writes go to different clusters");
@@ -189,7 +190,7 @@ final class EnvoyRedisFilters {
     private static void warnIfPresent(Pool pool, @Nullable Mapping mapping, String field, String effect) {
         Value value = mapping == null ? null : ConfigFields.find(mapping, field);
         if (value != null) {
-            pool.warn(value.place(), field + " was left out: " + effect);
+            pool.warn(value.place(), field + " was ignored: " + effect);
         }
     }
 
@@ -201,8 +202,8 @@ final class EnvoyRedisFilters {
         }
         warnIfPresent(
                 pool,
-                options(cluster),
+                redisProtocolOptions(cluster),
                 "auth_password",
-                "it is secret; for clockwise up, put it into the address of each node");
+                "passwords are not imported; for clockwise up, add the password to the address of each node");
     }
 }

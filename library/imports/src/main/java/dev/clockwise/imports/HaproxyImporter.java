@@ -145,7 +145,7 @@ final class HaproxyImporter {
                 return;
             }
             if (tokens.size() < 2) {
-                throw tokens.get(0).error(section + " must have a name (had none)");
+                throw tokens.get(0).error("a \"" + section + "\" section must have a name");
             }
             ConfigToken name = tokens.get(1);
             if (!names.add(name.text())) {
@@ -156,8 +156,7 @@ final class HaproxyImporter {
 
         private HaproxySettings findDefaults(List<ConfigToken> tokens, int from) {
             if (from + 1 == tokens.size()) {
-                throw tokens.get(from)
-                        .error("from must be followed by the name of a defaults section (was the end of the line)");
+                throw tokens.get(from).error("\"from\" must be followed by the name of a defaults section");
             }
             ConfigToken base = tokens.get(from + 1);
             HaproxySettings found = namedDefaults.get(base.text());
@@ -257,8 +256,8 @@ final class HaproxyImporter {
             if (templateServers > ConfigText.MAX_SERVERS) {
                 throw tokens.get(2)
                         .error("the templates in a file must create at most " + ConfigText.MAX_SERVERS
-                                + " servers (were " + templateServers
-                                + " with this one): lower their counts, or import only the backend that you need");
+                                + " servers (this one brings the total to " + templateServers
+                                + "): lower their counts, or import only the backend that you need");
             }
             pool.warn(
                     tokens.get(0).location(),
@@ -292,8 +291,8 @@ final class HaproxyImporter {
             if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {
                 finished.warn(
                         settings.cookie.location(),
-                        "cookie was left out: a request with the cookie goes to that cookie's server,"
-                                + " regardless of the hash");
+                        "the \"cookie\" directive was ignored: a request with the cookie goes to that"
+                                + " cookie's server, regardless of the hash");
             }
         }
 
@@ -352,7 +351,8 @@ final class HaproxyImporter {
             ServerOptions options = server.options();
             if (options.agent != null) {
                 pool.warn(
-                        options.agent.location(), "agent-check was left out: the agent may change the server's weight");
+                        options.agent.location(),
+                        "\"agent-check\" was ignored: the agent can change the server's weight");
             }
             String name = Formatting.quoted(server.name());
             if (options.backup) {
@@ -363,7 +363,7 @@ final class HaproxyImporter {
                 return 0;
             }
             if (options.disabled) {
-                pool.note(server.location(), "server " + name + " is imported with weight 0: it is disabled");
+                pool.note(server.location(), "disabled server " + name + " is imported with weight 0");
                 return 0;
             }
             return options.weight;

@@ -17,7 +17,10 @@ final class HaproxyKeywords {
             Pattern.compile("normalize-uri|(?:replace|set)-(?:path|pathq|uri)|set-query");
     private static final Pattern ARBITRARY_ACTION = Pattern.compile("do-.*|lua\\..*|send-spoe-group|(?:un)?set-var.*");
 
-    /** Server options and numbers, which can start a line only if it was accidentally wrapped. */
+    /**
+     * Matches server options and numbers. A line starts with one of these only if the previous line was accidentally
+     * wrapped.
+     */
     private static final Pattern WRAPPED_LINE_START = Pattern.compile("weight|backup|check|inter|rise|fall|[0-9].*");
 
     private HaproxyKeywords() {}
@@ -28,9 +31,11 @@ final class HaproxyKeywords {
         String second = line.size() > 1 ? line.get(1).text().replaceFirst("\\(.*", "") : "";
         ConfigToken keyword = new ConfigToken(first.text() + " " + second, first.location());
         switch (first.text()) {
-            case "use-server" -> warn(pool, first, "it routes some requests by a condition, regardless of the hash");
-            case "dispatch" -> warn(pool, first, "it sends requests to one address");
-            case "transparent" -> warn(pool, first, "it sends requests to their original destination address");
+            case "use-server" ->
+                warn(pool, first, "this directive routes some requests by a condition, regardless of the hash");
+            case "dispatch" -> warn(pool, first, "this directive sends requests to a fixed address");
+            case "transparent" ->
+                warn(pool, first, "this directive sends requests to their original destination address");
             case "stick" ->
                 warn(
                         pool,
@@ -51,7 +56,7 @@ final class HaproxyKeywords {
             }
             case "option" -> {
                 if (second.equals("transparent") || second.equals("http_proxy")) {
-                    warn(pool, keyword, "it sends requests to their original destination address");
+                    warn(pool, keyword, "this directive sends requests to their original destination address");
                 } else {
                     pool.ignore(keyword);
                 }
@@ -59,7 +64,7 @@ final class HaproxyKeywords {
             case "no" -> pool.ignore(keyword);
             case "filter" -> {
                 if (second.equals("spoe") || second.startsWith("lua.")) {
-                    warn(pool, keyword, "it may change what is hashed");
+                    warn(pool, keyword, "this directive might change the value that is hashed");
                 } else {
                     pool.ignore(keyword);
                 }
@@ -67,7 +72,7 @@ final class HaproxyKeywords {
             case "http-request", "tcp-request" -> reportRule(pool, line, keyword, balance);
             default -> {
                 if (WRAPPED_LINE_START.matcher(first.text()).matches()) {
-                    warn(pool, first, "it seems to be the rest of a wrapped line; join it with the line above");
+                    warn(pool, first, "this line looks like the rest of a wrapped line; join it with the line above");
                 } else {
                     pool.ignore(first);
                 }
@@ -87,7 +92,7 @@ final class HaproxyKeywords {
         ConfigToken label = hasPhase ? new ConfigToken(keyword.text() + " " + name, keyword.location()) : keyword;
         boolean usesMatcher = rule.stream().anyMatch(token -> token.is("-m"));
         if (changesKeys(name, usesMatcher || name.endsWith("-bin") ? "%" : argument, balance)) {
-            warn(pool, label, "it may change what is hashed");
+            warn(pool, label, "this directive might change the value that is hashed");
         } else {
             pool.ignore(label);
         }
@@ -112,6 +117,6 @@ final class HaproxyKeywords {
     }
 
     private static void warn(Pool pool, ConfigToken token, String effect) {
-        pool.warn(token.location(), Formatting.abbreviate(token.text()) + " was left out: " + effect);
+        pool.warn(token.location(), "\"" + Formatting.abbreviate(token.text()) + "\" was ignored: " + effect);
     }
 }

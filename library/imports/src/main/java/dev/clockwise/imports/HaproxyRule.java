@@ -27,7 +27,7 @@ final class HaproxyRule {
         if (factor != null && !factor.is("0")) {
             pool.warn(
                     factor.location(),
-                    "hash-balance-factor was left out: HAProxy redirects requests from an overloaded"
+                    "\"hash-balance-factor\" was ignored: HAProxy redirects requests from an overloaded"
                             + " server to the next one");
         }
     }
@@ -35,11 +35,12 @@ final class HaproxyRule {
     private static void applyBalance(Pool pool, List<ConfigToken> balance, Place serverLocation) {
         if (balance.isEmpty()) {
             pool.markUnsupported(
-                    serverLocation, "without balance, HAProxy uses round robin, so keys have no fixed owner");
+                    serverLocation,
+                    "without a \"balance\" directive, HAProxy uses round robin, so keys have no fixed owner");
             return;
         }
         if (balance.size() < 2) {
-            throw balance.get(0).error("balance must have an algorithm (had none)");
+            throw balance.get(0).error("\"balance\" must be followed by an algorithm");
         }
         ConfigToken algorithm = balance.get(1);
         String text = algorithm.text();
@@ -49,14 +50,14 @@ final class HaproxyRule {
             case "uri", "url_param", "hdr", "rdp-cookie", "hash", "log-hash" ->
                 pool.note(
                         balance.get(0).location(),
-                        "the key is the part of the request that balance selects: " + describeKey(balance));
+                        "the key is the part of the request that \"balance\" selects: " + describeKey(balance));
             case "source" ->
                 pool.markUnsupported(
                         algorithm.location(),
-                        "balance source hashes the binary client address instead of a string, which no"
-                                + " dialect supports");
+                        "\"balance source\" is not supported, because it hashes the binary client"
+                                + " address instead of a string");
             case "roundrobin", "static-rr", "leastconn", "first", "random", "sticky" ->
-                pool.markUnsupported(algorithm.location(), "balance " + name + " does not place keys by a hash");
+                pool.markUnsupported(algorithm.location(), "\"balance " + name + "\" does not place keys by a hash");
             default ->
                 throw algorithm.mismatch(
                         "balance",
@@ -77,7 +78,7 @@ final class HaproxyRule {
             return;
         }
         if (hashType.size() < 2) {
-            throw hashType.get(0).error("hash-type must have a method (had none)");
+            throw hashType.get(0).error("\"hash-type\" must be followed by a method");
         }
         boolean consistent = hashType.get(1).oneOf("hash-type", METHODS).equals("consistent");
         if (consistent) {
@@ -99,7 +100,7 @@ final class HaproxyRule {
         }
         if (hashType.size() > 4) {
             throw hashType.get(4)
-                    .error("hash-type has at most a method, a function and a modifier (was followed by "
+                    .error("\"hash-type\" takes at most a method, a function and a modifier (found the extra argument "
                             + Formatting.quoted(hashType.get(4).text()) + ")");
         }
     }
@@ -114,7 +115,7 @@ final class HaproxyRule {
         if (keys.size() > 1) {
             pool.markUnsupported(
                     servers.get(0).location(),
-                    "its servers use different hash-key settings ("
+                    "the servers use different hash-key settings ("
                             + keys.stream().sorted().collect(Collectors.joining(", ")) + ")");
         } else if (first != null && !first.is("id") && pool.hasDialect("haproxy-consistent")) {
             pool.setParameter("hashKey", first);

@@ -159,8 +159,7 @@ final class HaproxySettings {
         private static ConfigToken requireValue(List<ConfigToken> tokens, int index) {
             if (index >= tokens.size()) {
                 throw tokens.get(index - 1)
-                        .error(Formatting.quoted(tokens.get(index - 1).text())
-                                + " must be followed by a value (was the end of the line)");
+                        .error(Formatting.quoted(tokens.get(index - 1).text()) + " must be followed by a value");
             }
             return tokens.get(index);
         }

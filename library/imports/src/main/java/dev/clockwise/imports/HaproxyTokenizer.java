@@ -87,7 +87,7 @@ final class HaproxyTokenizer {
             }
         }
         if (index == text.length()) {
-            throw start.error("a quoted string must end with " + quote + " (was the end of the line)");
+            throw start.error("a quoted string has no closing " + quote + " before the end of the line");
         }
         index++;
     }

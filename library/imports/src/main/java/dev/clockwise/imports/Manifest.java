@@ -195,7 +195,7 @@ final class Manifest {
             throw new DocumentException(
                     source.name(),
                     "a manifest must contain at most " + MAX_PARTS + " " + noun
-                            + " (had more): import only the one with the pool");
+                            + ": import only the one with the pool");
         }
     }
 }

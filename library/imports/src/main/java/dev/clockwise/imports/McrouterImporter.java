@@ -112,7 +112,7 @@ final class McrouterImporter {
             pool.warn(
                     salt.location(),
                     "salt " + Formatting.quoted(salt.text())
-                            + " was left out: append it to the keys that you look up, as mcrouter does before hashing");
+                            + " was ignored: append it to the keys that you look up, as mcrouter does before hashing");
         }
         Value tags = use.tags() == null ? settings.find("tags") : use.tags();
         if (tags == null && TAG_HASHING_FUNCTIONS.contains(function)) {
@@ -132,10 +132,10 @@ final class McrouterImporter {
         Value servers = settings.find("servers");
         if (isMacro(servers)) {
             pool.markUnsupported(
-                    pool.location(), "its servers come from a macro, which is not supported: write them as a list");
+                    pool.location(), "the servers come from a macro, which is not supported: list them explicitly");
         }
         if (!(servers instanceof Sequence list) || list.items().isEmpty()) {
-            pool.markUnsupported(pool.location(), "it has no list of servers");
+            pool.markUnsupported(pool.location(), "the pool has no list of servers");
             return;
         }
         List<Value> weightValues = weights == null ? List.of() : requireOnePerServer("weights", weights, list);

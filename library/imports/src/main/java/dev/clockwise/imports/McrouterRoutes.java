@@ -95,8 +95,8 @@ final class McrouterRoutes {
     }
 
     /**
-     * Returns the first route that hashes across a pool. If no route does, marks the pool as unsupported and returns
-     * null.
+     * Returns the first route that hashes across a pool, or a default route if the file has no routes at all. If the
+     * file has routes but none uses the pool, marks the pool as unsupported and returns null.
      */
     @Nullable
     PoolUse resolveUse(Pool pool, ConfigToken name) {
@@ -104,16 +104,16 @@ final class McrouterRoutes {
         if (!otherRouteTypes.isEmpty()) {
             pool.note(
                     name.location(),
-                    "routes that choose between pools were left out: "
+                    "routes that choose between pools were ignored: "
                             + Formatting.list(List.copyOf(otherRouteTypes), 8));
         }
         KEY_MODIFYING_ROUTES.stream()
                 .filter(otherRouteTypes::contains)
-                .forEach(route ->
-                        pool.warn(name.location(), route + " was left out: it may change the key that is hashed"));
+                .forEach(route -> pool.warn(
+                        name.location(), route + " was ignored: this route might change the key that is hashed"));
         if (poolUses.isEmpty()) {
             if (hasRoutes) {
-                pool.markUnsupported(name.location(), "no PoolRoute or HashRoute uses it");
+                pool.markUnsupported(name.location(), "no PoolRoute or HashRoute uses the pool");
                 return null;
             }
             pool.warn(name.location(), "the file has no route that specifies the hash: assuming a default PoolRoute");
@@ -123,7 +123,8 @@ final class McrouterRoutes {
             if (!use.hashesLike(poolUses.get(0))) {
                 pool.warn(
                         use.location,
-                        "this route was left out: it uses the pool with a different hash, salt, weights or tags");
+                        "this route was ignored, because its hash, salt, weights or tags differ from"
+                                + " those of the pool's first route");
             }
         }
         poolUses.get(0).mappings.forEach(mapping -> reportUnusedFields(pool, mapping, IMPORTED_FIELDS, IGNORED_FIELDS));
@@ -205,7 +206,7 @@ final class McrouterRoutes {
     private void addPoolRoute(Mapping route) {
         Value pool = route.find("pool");
         if (pool == null) {
-            throw route.place().error("a PoolRoute must have a pool (had none)");
+            throw route.place().error("a PoolRoute must have a pool");
         }
         ConfigToken name = pool instanceof Mapping mapping ? nameOf(mapping) : ConfigToken.of(pool, "pool");
         if (pool instanceof Mapping mapping && mapping.find("servers") != null) {
@@ -223,7 +224,7 @@ final class McrouterRoutes {
     private static ConfigToken nameOf(Mapping pool) {
         Value name = pool.find("name");
         if (name == null) {
-            throw pool.place().error("a pool in a route must have a name (had none)");
+            throw pool.place().error("a pool in a route must have a name");
         }
         return ConfigToken.of(name, "name");
     }

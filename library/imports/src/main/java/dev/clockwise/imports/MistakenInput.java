@@ -24,7 +24,7 @@ record MistakenInput(Pattern signature, String advice) {
             of(
                     "(STATUS(_WITH_PORT)?:\\d*:?NORMAL|Schema versions:).*",
                     "is output of nodetool without the ring" + RING_REMEDY),
-            of("Datacenter: .*", "lacks the header from Address to Token" + RING_REMEDY),
+            of("Datacenter: .*", "lacks the table header (Address ... Token)" + RING_REMEDY),
             of("(partitioner|num_tokens|endpoint_snitch):.*", "is cassandra.yaml, which lists no ring" + RING_REMEDY),
             of("cluster_state:.*", "is the output of CLUSTER INFO, which lists no nodes" + NODES_REMEDY),
             of("(\\d+[)#] +)*+\"?replication-offset\"?( .*)?", "is the output of CLUSTER SHARDS" + NODES_REMEDY),
@@ -37,8 +37,10 @@ record MistakenInput(Pattern signature, String advice) {
             of(
                     "(\\(error\\) )?(NOAUTH|NOPERM|WRONGPASS|ERR) .*",
                     "is a Redis error reply: fix its cause and run the command again"),
-            of("# pxname,svname.*", "is the output of show stat, which has no hash" + HAPROXY_REMEDY),
-            of("# be_id be_name.*", "is the output of show servers state, which has no hash" + HAPROXY_REMEDY),
+            of("# pxname,svname.*", "is the output of \"show stat\", which has no hash settings" + HAPROXY_REMEDY),
+            of(
+                    "# be_id be_name.*",
+                    "is the output of \"show servers state\", which has no hash settings" + HAPROXY_REMEDY),
             of(
                     "(frontend|backend|listen) +[\\w.:-]+( [^;]*)?",
                     "is an HAProxy configuration without servers: combine it with the file that has the"
@@ -58,7 +60,9 @@ record MistakenInput(Pattern signature, String advice) {
         return new MistakenInput(Pattern.compile("\\s*+(?:" + signature + ")\\s*"), advice);
     }
 
-    /** Throws a specific error if text that no importer recognizes is a known mistake. */
+    /**
+     * Throws a specific error if the text is a known kind of mistaken input. Called if no importer recognizes the text.
+     */
     static void rejectIfRecognized(ConfigText source) {
         if (source.text().isBlank()) {
             throw new DocumentException(

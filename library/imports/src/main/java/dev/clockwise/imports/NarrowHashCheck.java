@@ -14,8 +14,8 @@ import java.util.Optional;
 /** Detects a key hash that covers only part of the ring, so that a few servers receive all keys. */
 final class NarrowHashCheck {
 
-    private static final Share TWICE = Share.of(2, 1);
-    private static final Share HALF = Share.of(1, 2);
+    private static final Share MAX_RATIO_TO_MEAN = Share.of(2, 1);
+    private static final Share MIN_RATIO_TO_MEAN = Share.of(1, 2);
 
     private NarrowHashCheck() {}
 
@@ -31,8 +31,8 @@ final class NarrowHashCheck {
             return Optional.empty();
         }
         Balance balance = Balance.of(placement);
-        boolean balanced = balance.maxOverMean().compareTo(TWICE) < 0
-                && balance.minOverMean().compareTo(HALF) > 0;
+        boolean balanced = balance.maxOverMean().compareTo(MAX_RATIO_TO_MEAN) < 0
+                && balance.minOverMean().compareTo(MIN_RATIO_TO_MEAN) > 0;
         if (balanced) {
             return Optional.empty();
         }

@@ -20,7 +20,7 @@ final class NginxImporter {
 
     private static final Pattern SIGNATURE =
             Pattern.compile("([^#]*[\\s;{}])?upstream([ \\t]+[^\\s;{]+[ \\t]*(\\{.*)?|[ \\t]*\\{.*)");
-    private static final Pattern NUMERIC =
+    private static final Pattern LITERAL_ADDRESS =
             Pattern.compile("(unix:.*|\\[.*]|[0-9.]+)(:\\d+)?", Pattern.CASE_INSENSITIVE);
 
     /** Load balancing methods other than {@code hash}. */
@@ -55,16 +55,16 @@ final class NginxImporter {
                 case END_OF_FILE -> {
                     if (!openBlocks.isEmpty()) {
                         throw next.location()
-                                .error("the block of "
-                                        + Formatting.quoted(openBlocks.peek().name()) + " in line "
+                                .error("the "
+                                        + Formatting.quoted(openBlocks.peek().name()) + " block in line "
                                         + openBlocks.peek().location().line()
-                                        + " must end with } (was the end of the file)");
+                                        + " has no closing } before the end of the file");
                     }
                     return pools;
                 }
                 case CLOSE_BRACE -> {
                     if (openBlocks.poll() == null) {
-                        throw next.location().error("a } must end a block (no block is open here)");
+                        throw next.location().error("unexpected }: no block is open here");
                     }
                 }
                 case OPEN_BRACE -> {
@@ -81,16 +81,17 @@ final class NginxImporter {
     }
 
     /**
-     * Detects an unterminated line before an upstream, which would otherwise hide it inside a block with another name.
+     * Rejects an unterminated statement before an upstream block. Otherwise the word {@code upstream} would be read as
+     * an argument of that statement, and the block would be missed.
      */
     private static void requireNoUpstream(Statement block) {
         for (ConfigToken token : block.tokens()) {
             if (token.is("upstream")
                     && token.location().line() > block.location().line()) {
                 throw block.location()
-                        .error("a statement must end with ; or { (was upstream in line "
-                                + token.location().line() + ", after " + Formatting.quoted(block.name())
-                                + "): end it, or remove the line");
+                        .error("the " + Formatting.quoted(block.name())
+                                + " statement must end with ; or { before \"upstream\" in line "
+                                + token.location().line() + ": terminate the statement, or remove it");
             }
         }
     }
@@ -102,8 +103,8 @@ final class NginxImporter {
     private static Pool importUpstream(NginxTokenizer statements, Statement header, Set<String> names, boolean stream) {
         if (header.tokens().size() != 2) {
             throw header.location()
-                    .error("upstream must have one name (had "
-                            + (header.tokens().size() - 1) + "): write it as in upstream backend { … }");
+                    .error("\"upstream\" must have exactly one name (had "
+                            + (header.tokens().size() - 1) + "), as in \"upstream backend { … }\"");
         }
         ConfigToken name = header.tokens().get(1);
         if (!names.add(name.text())) {
@@ -119,7 +120,7 @@ final class NginxImporter {
             if (next.terminator() != Terminator.SEMICOLON) {
                 throw next.location()
                         .error("upstream " + Formatting.quoted(name.text())
-                                + " must end with } and contain only simple statements (was "
+                                + " must end with } and contain only simple statements (found "
                                 + (next.terminator() == Terminator.END_OF_FILE
                                         ? "the end of the file"
                                         : "the block " + Formatting.quoted(next.name()))
@@ -140,47 +141,55 @@ final class NginxImporter {
             }
         }
         if (!unsupported.isEmpty() && (method == null || servers.isEmpty())) {
-            rejectIncomplete(pool, unsupported, servers.isEmpty() ? "servers" : "hash");
+            markIncomplete(pool, unsupported, servers.isEmpty() ? "servers" : "hash");
         }
         boolean consistent = chooseRule(pool, header, method, stream);
         servers.forEach(server -> addServer(pool, server, consistent));
         if (!pool.hasNodes()) {
             pool.markUnsupported(
                     header.location(),
-                    servers.isEmpty() ? "it has no servers" : "it has only backup servers, which nginx rejects");
+                    servers.isEmpty()
+                            ? "the pool has no servers"
+                            : "the pool has only backup servers, which nginx rejects");
         }
         return pool;
     }
 
     /** Marks an upstream as unsupported because its servers or hash may come from a directive that is not imported. */
-    private static void rejectIncomplete(Pool pool, List<Statement> unsupported, String missing) {
+    private static void markIncomplete(Pool pool, List<Statement> unsupported, String missing) {
         Statement cause = unsupported.stream()
                 .filter(statement ->
                         statement.name().equals("include") || statement.name().equals("state"))
                 .findFirst()
                 .orElse(unsupported.get(0));
         String reason = switch (cause.name()) {
-            case "include", "state" -> "the file referenced by " + cause.name() + " is not read: paste its lines here";
-            case "sticky" -> "sticky binds sessions, not keys";
+            case "include", "state" ->
+                "the file referenced by \"" + cause.name() + "\" is not read: paste its lines here";
+            case "sticky" -> "\"sticky\" binds sessions, not keys";
             default ->
-                Formatting.abbreviate(cause.name())
-                        + " is not imported: it may belong to a third-party module that chooses the servers; only"
-                        + " nginx's own server and hash directives are imported";
+                "\"" + Formatting.abbreviate(cause.name())
+                        + "\" is not imported: that directive might belong to a third-party module that chooses"
+                        + " the servers; only nginx's own \"server\" and \"hash\" directives are imported";
         };
-        pool.markUnsupported(cause.location(), "it has no " + missing + " in this file, and " + reason);
+        pool.markUnsupported(cause.location(), "the pool has no " + missing + " in this file, and " + reason);
     }
 
     private static void reportUnused(Pool pool, Statement statement) {
         String name = statement.name();
         switch (name) {
-            case "include" -> pool.warn(statement.location(), "include was left out: the referenced file was not read");
+            case "include" ->
+                pool.warn(
+                        statement.location(),
+                        "the \"include\" directive was ignored: the referenced file was not read");
             case "state" ->
-                pool.warn(statement.location(), "state was left out: the servers are in the referenced file");
+                pool.warn(
+                        statement.location(),
+                        "the \"state\" directive was ignored: the servers are in the referenced file");
             case "sticky" ->
                 pool.warn(
                         statement.location(),
-                        "sticky was left out: a request that belongs to a session goes to that session's"
-                                + " server, regardless of the hash");
+                        "the \"sticky\" directive was ignored: a request that belongs to a session goes"
+                                + " to that session's server, regardless of the hash");
             default -> {
                 if (IGNORED_DIRECTIVES.contains(name)) {
                     pool.ignore(statement.tokens().get(0));
@@ -198,27 +207,29 @@ final class NginxImporter {
     private static boolean chooseRule(Pool pool, Statement header, @Nullable Statement method, boolean stream) {
         if (method == null) {
             pool.markUnsupported(
-                    header.location(), "without hash, nginx uses round robin, so keys have no fixed owner");
+                    header.location(),
+                    "without a \"hash\" directive, nginx uses round robin, so keys have no fixed owner");
             return false;
         }
         if (method.name().equals("consistent_hash")) {
             pool.markUnsupported(
                     method.location(),
-                    "consistent_hash belongs to Tengine or a third-party module, which no dialect"
-                            + " supports: only hash … and hash … consistent are imported");
+                    "consistent_hash belongs to Tengine or a third-party module and is not supported:"
+                            + " only \"hash KEY\" and \"hash KEY consistent\" are imported");
             return false;
         }
         if (!method.name().equals("hash")) {
             pool.markUnsupported(
                     method.location(),
-                    method.name() + " does not place keys by hashing a string: only hash … and hash … consistent do");
+                    "\"" + method.name()
+                            + "\" does not place keys by hashing a string: only \"hash KEY\" and \"hash KEY consistent\" do");
             return false;
         }
         List<ConfigToken> tokens = method.tokens();
         boolean consistent = tokens.size() == 3;
         if (tokens.size() < 2 || tokens.size() > 3) {
             throw method.location()
-                    .error("hash must have a key, optionally followed by consistent (had " + (tokens.size() - 1)
+                    .error("\"hash\" must have a key, optionally followed by \"consistent\" (had " + (tokens.size() - 1)
                             + " arguments)");
         }
         if (consistent && !tokens.get(2).is("consistent")) {
@@ -240,7 +251,7 @@ final class NginxImporter {
     private static void addServer(Pool pool, Statement statement, boolean consistent) {
         List<ConfigToken> tokens = statement.tokens();
         if (tokens.size() < 2) {
-            throw statement.location().error("server must have an address (had none)");
+            throw statement.location().error("\"server\" must be followed by an address");
         }
         ConfigToken server = tokens.get(1);
         long weight = 1;
@@ -262,7 +273,8 @@ final class NginxImporter {
                 case "drain" ->
                     pool.warn(
                             token.location(),
-                            "drain was left out: nginx sends " + Formatting.quoted(server.text()) + " no more keys");
+                            "the \"drain\" parameter was ignored: nginx no longer hashes keys to "
+                                    + Formatting.quoted(server.text()));
                 case "resolve", "service" -> {}
                 case "max_conns", "max_fails", "fail_timeout", "route", "slow_start", "sid" ->
                     pool.ignore(token.location(), key);
@@ -276,7 +288,7 @@ final class NginxImporter {
             pool.note(
                     server.location(),
                     "backup server " + Formatting.quoted(server.text())
-                            + " was left out: nginx does not hash keys to it");
+                            + " was not imported: nginx does not hash keys to it");
             return;
         }
         reportDns(pool, server, seenOptions.keySet(), consistent);
@@ -295,18 +307,18 @@ final class NginxImporter {
         if (options.contains("service")) {
             pool.markUnsupported(
                     server.location(),
-                    "with service, its servers come from the SRV records of " + name
+                    "with the \"service\" parameter, the servers come from the SRV records of " + name
                             + " and are not in this file: write a server line for each record");
-        } else if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
+        } else if (!consistent && !LITERAL_ADDRESS.matcher(server.text()).matches()) {
             pool.warn(
                     server.location(),
                     "if " + name + " has several addresses, nginx counts it once for each; assuming that it has one");
         } else if (options.contains("resolve")
-                && !NUMERIC.matcher(server.text()).matches()) {
+                && !LITERAL_ADDRESS.matcher(server.text()).matches()) {
             pool.warn(
                     server.location(),
-                    "with resolve, nginx uses round robin across all DNS addresses of " + name
-                            + ": it is imported as one node");
+                    "with the \"resolve\" parameter, nginx uses round robin across all DNS addresses of " + name
+                            + ", but the server is imported as one node");
         }
     }
 }

@@ -51,8 +51,9 @@ final class NginxTokenizer {
             start = start == null ? location : start;
             if (index == text.length()) {
                 if (!tokens.isEmpty()) {
-                    throw location.error("a statement must end with ; or { (was the end of the file, after "
-                            + Formatting.quoted(tokens.get(0).text()) + ")");
+                    throw location.error(
+                            "the " + Formatting.quoted(tokens.get(0).text())
+                                    + " statement must end with ; or { before the end of the file");
                 }
                 return new Statement(tokens, Terminator.END_OF_FILE, location);
             }
@@ -67,8 +68,9 @@ final class NginxTokenizer {
             }
             if (c == '}') {
                 if (!tokens.isEmpty()) {
-                    throw location.error("a statement must end with ; or { (was }, after "
-                            + Formatting.quoted(tokens.get(0).text()) + ")");
+                    throw location.error(
+                            "the " + Formatting.quoted(tokens.get(0).text())
+                                    + " statement must end with ; or { before the closing }");
                 }
                 advance();
                 return new Statement(tokens, Terminator.CLOSE_BRACE, location);
@@ -115,7 +117,7 @@ final class NginxTokenizer {
             }
         }
         if (index == text.length()) {
-            throw location.error("a quoted string must end with " + quote + " (was the end of the file)");
+            throw location.error("a quoted string has no closing " + quote + " before the end of the file");
         }
         advance();
         boolean isDelimited =
@@ -162,8 +164,8 @@ final class NginxTokenizer {
         int depth = 1;
         while (depth > 0) {
             if (index == text.length()) {
-                throw statement.location.error("the block of " + Formatting.quoted(statement.name())
-                        + " must end with } (was the end of the file)");
+                throw statement.location.error("the " + Formatting.quoted(statement.name())
+                        + " block has no closing } before the end of the file");
             }
             char c = advance();
             if (c == '"' || c == '\'') {

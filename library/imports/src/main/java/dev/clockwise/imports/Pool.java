@@ -90,8 +90,7 @@ public final class Pool {
     /** Appends a server. A duplicate name makes the pool unsupported. */
     void addNode(Place location, Node node) {
         if (nodes.putIfAbsent(node.id(), node) != null) {
-            markUnsupported(
-                    location, "its servers must be distinct (" + Formatting.quoted(node.id()) + " was given twice)");
+            markUnsupported(location, "server " + Formatting.quoted(node.id()) + " is listed twice");
         }
         nodeLocations.putIfAbsent(node.id(), location);
     }
@@ -151,7 +150,7 @@ public final class Pool {
         if (!ConfigToken.isAscii(setting)) {
             warn(
                     location,
-                    Formatting.quoted(setting) + " was left out: it contains a non-ASCII character, so retype it");
+                    Formatting.quoted(setting) + " was ignored, because it contains a non-ASCII character: retype it");
             return;
         }
         ignoredSettings
@@ -166,21 +165,21 @@ public final class Pool {
 
     /** Warns about an unknown setting, given a description of it. */
     void warnUnknown(Place location, String setting) {
-        warn(location, setting + " was left out: its effect on key placement is unknown");
+        warn(location, setting + " was ignored: its effect on key placement is unknown");
     }
 
     /** Notes that a later setting replaces an earlier one. */
     void noteOverridden(ConfigToken replacement, ConfigToken setting) {
         note(
                 setting.location(),
-                Formatting.abbreviate(setting.text()) + " was left out: line "
+                "\"" + Formatting.abbreviate(setting.text()) + "\" was ignored: line "
                         + replacement.location().line() + " overrides it");
     }
 
     /** Records that the pool cannot be converted to a topology. Only the first reason is kept. */
     void markUnsupported(Place location, String reason) {
         if (unsupportedError == null) {
-            unsupportedError = location.error("pool " + Formatting.quoted(name) + " has no topology: " + reason);
+            unsupportedError = location.error("cannot import pool " + Formatting.quoted(name) + ": " + reason);
             this.unsupportedReason = reason;
         }
     }
@@ -218,14 +217,15 @@ public final class Pool {
             sorted.add(new Remark(
                     skippedLines.first(),
                     false,
-                    "skipped, because not part of the configuration: " + formatLines(skippedLines)));
+                    "skipped text that is not part of the configuration: " + formatLines(skippedLines)));
         }
         sorted.sort(Comparator.comparingInt(Remark::line));
         if (!ignoredSettings.isEmpty()) {
             String settings = ignoredSettings.entrySet().stream()
                     .map(entry -> entry.getKey() + " (" + formatLines(entry.getValue()) + ")")
                     .collect(Collectors.joining(", "));
-            sorted.add(new Remark(line(), false, "left out, with no known effect on key placement: " + settings));
+            sorted.add(
+                    new Remark(line(), false, "ignored settings with no known effect on key placement: " + settings));
         }
         return List.copyOf(sorted);
     }

@@ -67,7 +67,8 @@ final class RedisNodesImporter {
             builder.pool()
                     .note(
                             id.location(),
-                            "node " + Formatting.quoted(address) + " was left out: it is not a cluster member yet ("
+                            "node " + Formatting.quoted(address)
+                                    + " was not imported, because it is not a cluster member yet ("
                                     + fields.get(2).text() + ")");
             return;
         }
@@ -107,8 +108,8 @@ final class RedisNodesImporter {
         if (colon < 1 || (tcpPort.equals("0") && tlsPort.equals("0"))) {
             pool.warn(
                     field.location(),
-                    "a master has no " + (colon < 1 ? "host" : "port") + " (was " + Formatting.quoted(address)
-                            + "): set its address in the topology before running clockwise up");
+                    "a master has no " + (colon < 1 ? "host" : "port") + " in its address " + Formatting.quoted(address)
+                            + ": set the address in the topology before running clockwise up");
             return "";
         }
         String host = address.substring(0, colon + 1);

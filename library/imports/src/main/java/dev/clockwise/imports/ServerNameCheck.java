@@ -42,7 +42,9 @@ final class ServerNameCheck {
                     Formatting.quoted(name)
                             + " has an invisible character or a typographic quote: remove it, unless the running system has it too");
         } else if (source.hadNoBreakSpaces() && name.contains(" ")) {
-            pool.warn(location, "no-break spaces were read as spaces: check those in " + Formatting.quoted(name));
+            pool.warn(
+                    location,
+                    "no-break spaces were read as ordinary spaces: check the spaces in " + Formatting.quoted(name));
         }
     }
 }

@@ -34,14 +34,16 @@ record Transcript(ConfigText source, List<Integer> skipped) {
             "Default(?:ed|ing) container |Unable to use a TTY|Picked up _?J\\w+_OPTIONS",
             "\\[sudo] password|Connection to \\S+ closed");
 
-    private static final Pattern START = Pattern.compile("(?:\\([\\w.-]+\\) )?(?:" + PROMPT + ")(?: |$)|" + MESSAGE);
+    private static final Pattern PROMPT_OR_MESSAGE =
+            Pattern.compile("(?:\\([\\w.-]+\\) )?(?:" + PROMPT + ")(?: |$)|" + MESSAGE);
 
     static Transcript of(ConfigText source) {
         List<String> lines = new ArrayList<>(source.lines());
         List<Integer> skipped = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (START.matcher(line)
+            if (PROMPT_OR_MESSAGE
+                    .matcher(line)
                     .region(0, Math.min(MAX_PROMPT_LENGTH, line.length()))
                     .lookingAt()) {
                 lines.set(i, "");

@@ -19,8 +19,9 @@ final class TwemproxyImporter {
     private static final List<String> DISTRIBUTIONS = List.of("ketama", "modula", "random");
 
     private static final String PASSWORD_WARNING =
-            "redis_auth was left out, because it is secret: for clockwise up, give each"
-                    + " node the address redis://:PASSWORD@HOST:PORT, and add users to a server document so that clients log in";
+            "redis_auth was ignored, because passwords are not imported: for clockwise up, set each"
+                    + " node's address to redis://:PASSWORD@HOST:PORT, and add users to a server document so that"
+                    + " clients log in";
 
     /** Settings that do not affect placement. */
     private static final Set<String> IGNORED_SETTINGS = Set.of(
@@ -48,8 +49,8 @@ final class TwemproxyImporter {
             List<Pool> pools = importPools(forked);
             pools.forEach(pool -> pool.warn(
                     pool.location(),
-                    "a top-level pools field indicates a fork, such as bitleak/twemproxy: assuming that"
-                            + " it places keys as twemproxy does"));
+                    "a top-level \"pools\" field indicates a fork, such as bitleak/twemproxy: assuming"
+                            + " that the fork places keys as twemproxy does"));
             return pools;
         }
         if (!containsPools(root)) {
@@ -91,7 +92,7 @@ final class TwemproxyImporter {
         if (settings.find("dyn_listen") != null) {
             pool.markUnsupported(
                     name.location(),
-                    "this is Dynomite, a fork of twemproxy that places keys by tokens: no dialect supports it");
+                    "the pool belongs to Dynomite, an unsupported fork of twemproxy that places keys by tokens");
             return pool;
         }
         pool.setDialect("twemproxy-ketama");
@@ -109,7 +110,7 @@ final class TwemproxyImporter {
             }
         });
         if (!pool.hasNodes()) {
-            pool.markUnsupported(name.location(), "it has no servers");
+            pool.markUnsupported(name.location(), "the pool has no servers");
         }
         return pool;
     }
@@ -134,8 +135,9 @@ final class TwemproxyImporter {
             pool.mapAddresses(server -> "redis://" + server + "/" + database);
             pool.warn(
                     value.location(),
-                    "redis_db: " + database + " is kept in the addresses, but clockwise up serves only database 0:"
-                            + " move the keys there, then remove /" + database + " from each address");
+                    "\"redis_db: " + database
+                            + "\" is kept in the addresses, but clockwise up serves only database 0: move the keys"
+                            + " to database 0, then remove /" + database + " from each address");
         }
     }
 
@@ -154,7 +156,8 @@ final class TwemproxyImporter {
             default ->
                 pool.markUnsupported(
                         distribution.location(),
-                        "distribution: random picks a random server for each request, so keys have no fixed owner");
+                        "\"distribution: random\" picks a random server for each request, so keys have"
+                                + " no fixed owner");
         }
     }
 
@@ -167,8 +170,8 @@ final class TwemproxyImporter {
         if (value.oneOf("auto_eject_hosts", List.of("true", "false")).equals("true")) {
             pool.warn(
                     value.location(),
-                    "auto_eject_hosts: true was left out: while a server is ejected, twemproxy"
-                            + " redistributes its keys to the others; for a cache, see policy: reroute in"
+                    "\"auto_eject_hosts: true\" was ignored: while a server is ejected, twemproxy"
+                            + " redistributes its keys to the others; for a cache, see \"policy: reroute\" in"
                             + " docs/reference/configuration.md");
         } else {
             pool.ignore(value.location(), "auto_eject_hosts");
@@ -217,7 +220,7 @@ final class TwemproxyImporter {
         if (isPath || address.indexOf(':') == colon) {
             return Node.of(address);
         }
-        // An IPv6 address. twemproxy omits the default memcached port from these too.
+        // An IPv6 address. As with IPv4, twemproxy omits the default memcached port from the name that it hashes.
         boolean hasDefaultPort = address.substring(colon + 1).equals("11211");
         return Node.of(address)
                 .withAddress(address.startsWith("[") ? null : HostAndPort.bracketed(address))

@@ -89,7 +89,7 @@ class ClusterOutputTest {
         assertThat(pool.topology().nodes().get(0).points()).hasSize(16_384);
         assertThat(pool.remarks())
                 .map(Remark::toString)
-                .containsExactly("note: skipped, because not part of the configuration: lines 1, 2, 4");
+                .containsExactly("note: skipped text that is not part of the configuration: lines 1, 2, 4");
     }
 
     @ParameterizedTest

@@ -45,7 +45,7 @@ class ConfigurationTest {
     @Test
     void errorsDescribeWhatTheFileContains() {
         assertThatThrownBy(() -> Configuration.read(file).pool("x"))
-                .hasMessage(file + ": has no pool \"x\": it has sessions, pages");
+                .hasMessage(file + ": has no pool \"x\" (available pools: sessions, pages)");
         assertThatThrownBy(() -> Configuration.read(Path.of("../../examples/sessions.yaml")))
                 .hasMessageContaining("is already a topology document");
         assertThatThrownBy(() -> Configuration.read(Path.of("pom.xml")))

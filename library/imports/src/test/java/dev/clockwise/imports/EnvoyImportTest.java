@@ -55,7 +55,7 @@ class EnvoyImportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            prefix_routes: { routes: [ { prefix: a, cluster: x } ], catch_all_route: { cluster: kv } } | prefix_routes were
+            prefix_routes: { routes: [ { prefix: a, cluster: x } ], catch_all_route: { cluster: kv } } | prefix_routes was
             prefix_routes: { routes: [ { prefix: a, cluster: kv, remove_prefix: true } ] }    | remove_prefix was
             prefix_routes: { catch_all_route: { cluster: kv, key_formatter: 'a%KEY%' } }      | key_formatter was
             prefix_routes: { catch_all_route: { cluster: x, read_command_policy: { cluster: kv } } } | read_command_policy was

@@ -64,10 +64,10 @@ class FaultsTest {
     void binaryInputIsRejectedAtFirstInvalidByte() {
         assertThatThrownBy(() -> Samples.ofText("a\nb\0c"))
                 .hasMessage(
-                        "t:2:2: a document must be plain text (was U+0000): remove it, or write it as \\u0000 in double quotes");
+                        "t:2:2: a document must be plain text, but contains the character U+0000: remove it, or write it as \\u0000 in double quotes");
         assertThatThrownBy(() -> Samples.ofText("\u007fELF\u0002"))
                 .hasMessage(
-                        "t:1:1: a document must be plain text (was U+007F): remove it, or write it as \\u007f in double quotes");
+                        "t:1:1: a document must be plain text, but contains the character U+007F: remove it, or write it as \\u007f in double quotes");
     }
 
     @Test

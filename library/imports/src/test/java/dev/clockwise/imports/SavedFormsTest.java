@@ -88,7 +88,7 @@ class SavedFormsTest {
     void aNoBreakSpaceThatMayBelongToANameIsAWarning() {
         Pool pool = Samples.pool("{\"pools\": {\"p\": {\"servers\": [\"a\u00a0b:1\"]}}, \"route\": \"PoolRoute|p\"}");
         assertThat(Samples.warnings(pool))
-                .containsExactly("no-break spaces were read as spaces: check those in \"a b:1\"");
+                .containsExactly("no-break spaces were read as ordinary spaces: check the spaces in \"a b:1\"");
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class SavedFormsTest {
             assertThat(result(read)).as(before).isEqualTo(clean(name));
             assertThat(read.pools().get(0).remarks())
                     .anyMatch(remark ->
-                            remark.text().startsWith("skipped, because not part of the configuration: lines 1"));
+                            remark.text().startsWith("skipped text that is not part of the configuration: lines 1"));
         }
     }
 
@@ -203,13 +203,13 @@ class SavedFormsTest {
         assertThat(Samples.warnings(Samples.pool(CONFIG_MAP + haproxy)))
                 .singleElement()
                 .asString()
-                .contains("\"edge/a.cfg\" was left out");
+                .contains("\"edge/a.cfg\" was ignored");
         String envoy = "  cds.yaml: |\n" + Samples.text("envoy.yaml").indent(4)
                 + "  lds.yaml: |\n    filters: [ { name: envoy.filters.network.redis_proxy } ]\n";
         assertThat(Samples.warnings(Samples.pool(CONFIG_MAP + envoy)))
                 .singleElement()
                 .asString()
-                .contains("\"edge/lds.yaml\" was left out");
+                .contains("\"edge/lds.yaml\" was ignored");
     }
 
     @ParameterizedTest
@@ -234,8 +234,8 @@ class SavedFormsTest {
                 .mapToObj(i -> " server-template t" + i + "- 100000 cache.test:80\n")
                 .collect(Collectors.joining());
         assertThatThrownBy(() -> Samples.read("backend big\n balance uri\n" + templates))
-                .hasMessageStartingWith(
-                        "t:5:22: the templates in a file must create at most 200000 servers (were 300000");
+                .hasMessageStartingWith("t:5:22: the templates in a file must create at most 200000 servers (this one"
+                        + " brings the total to 300000");
         for (String server : List.of("server kv:1;", " server a kv:1", "  - kv:1:1", "  \"kv:1\",")) {
             assertThatThrownBy(() -> Samples.read((server + "\n").repeat(200_001)))
                     .hasMessageContaining("at most 200000 servers (had 200001)");

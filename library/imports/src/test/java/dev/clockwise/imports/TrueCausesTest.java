@@ -30,8 +30,8 @@ class TrueCausesTest {
             backend b~ balance uri~ server a 192.0.2.1:80 check~weight 2          ¦ the rest of a wrapped line
             backend b~ balance uri~ server a 192.0.2.1:80 weight 2~0              ¦ the rest of a wrapped line
             {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ the file has no route
-            {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
-            {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ a different hash, salt, weights
+            {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ might change the key
+            {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ hash, salt, weights or tags differ
             """)
     void riskyConfigurationGivesSpecificWarning(String text, String warning) {
         Pool pool = Samples.pool(text.replace('~', '\n'));
@@ -42,11 +42,11 @@ class TrueCausesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
             upstream u { hash $uri consistent; server kv.test service=kv resolve; } ¦ come from the SRV records of "kv.test"
-            upstream u { hash $uri; include kv.conf; }               ¦ no servers in this file, and the file referenced by include
-            upstream u { include hash.conf; server 192.0.2.1; }      ¦ no hash in this file, and the file referenced by include
-            upstream u { hash $uri; jdomain kv.test; }               ¦ jdomain is not imported: it may belong to a third-party module
-            upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ balancer_by_lua_block is not imported
-            upstream u { sticky cookie s; server 192.0.2.1; }        ¦ sticky binds sessions
+            upstream u { hash $uri; include kv.conf; }               ¦ no servers in this file, and the file referenced by "include"
+            upstream u { include hash.conf; server 192.0.2.1; }      ¦ no hash in this file, and the file referenced by "include"
+            upstream u { hash $uri; jdomain kv.test; }               ¦ "jdomain" is not imported: that directive might belong to a third-party module
+            upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ "balancer_by_lua_block" is not imported
+            upstream u { sticky cookie s; server 192.0.2.1; }        ¦ "sticky" binds sessions
             upstream u { consistent_hash $uri; server 192.0.2.1; }   ¦ belongs to Tengine or a third-party module
             http {~  include conf.d/*.conf;~}                        ¦ import the output of nginx -T
             Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1  ¦ nodetool status, which has no tokens: import the output of nodetool ring
@@ -54,8 +54,8 @@ class TrueCausesTest {
             Gossip active          : true                            ¦ nodetool info
             /192.0.2.1~  STATUS:18:NORMAL,-5                         ¦ nodetool without the ring
             $ kubectl exec pod -- cat it~~                           ¦ has no text, apart from any prompts
-            Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5           ¦ lacks the header
-            in conf on main~upstream u { hash $uri; server 192.0.2.1; } ¦ t:1:1: a statement must end with ; or { (was upstream in line 2
+            Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5           ¦ lacks the table header
+            in conf on main~upstream u { hash $uri; server 192.0.2.1; } ¦ t:1:1: the "in" statement must end with ; or { before "upstream" in line 2
             num_tokens: 16                                           ¦ is cassandra.yaml
             cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import the output of redis-cli cluster nodes
             1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789" ¦ CLUSTER SLOTS
@@ -71,11 +71,11 @@ class TrueCausesTest {
             backend b~ balance uri~{% for h in hosts %}~ server a 192.0.2.1:80 ¦ t:3:1: this is a template
             kv::192.0.2.1:80::health_flags::healthy                  ¦ /clusters page of Envoy
             dynamic_resources: { cds_config: { ads: {} } }           ¦ the clusters come from cds_config
-            cluster_name: kv~endpoints: [ { lb_endpoints: [] } ]     ¦ endpoints for EDS
-            clusters: [ { name: a, lb_policy: MAGLEV, hosts: [] } ]  ¦ version 2 of the API
-            clusters: [ { name: a, lb_policy: CLUSTER_PROVIDED, cluster_type: { name: envoy.clusters.redis } } ] ¦ it is a Redis Cluster
+            cluster_name: kv~endpoints: [ { lb_endpoints: [] } ]     ¦ the EDS endpoint list
+            clusters: [ { name: a, lb_policy: MAGLEV, hosts: [] } ]  ¦ the v2 API
+            clusters: [ { name: a, lb_policy: CLUSTER_PROVIDED, cluster_type: { name: envoy.clusters.redis } } ] ¦ the endpoints form a Redis Cluster
             {"service":"nutcracker", "source":"lb"}                  ¦ twemproxy statistics
-            p:~  dyn_listen: 0.0.0.0:8101~  servers:~  - kv:1:1      ¦ this is Dynomite
+            p:~  dyn_listen: 0.0.0.0:8101~  servers:~  - kv:1:1      ¦ belongs to Dynomite
             image: x~proxy:~  config:~    p:~      servers:~      - kv:1:1 ¦ under "proxy.config"
             {"pools": "@import(pools.json)"}                         ¦ macros are not supported
             {"pools": {"p": {"servers": "@import(p.json)"}}}         ¦ come from a macro

@@ -20,8 +20,9 @@ import net.spy.memcached.MemcachedNode;
 import net.spy.memcached.ops.Operation;
 
 /**
- * Applies topology changes on the client's I/O thread. It connects to the new servers, switches the locator, and closes
- * the removed servers after giving them one operation timeout to respond.
+ * Applies topology changes on the client's I/O thread: connects to the new servers, switches the locator, and
+ * disconnects from the removed servers. Requests that are pending on a removed server get one operation timeout to
+ * complete.
  */
 final class TopologyConnection extends MemcachedConnection {
     private final TopologySource source;
@@ -34,12 +35,12 @@ final class TopologyConnection extends MemcachedConnection {
     private final Map<MemcachedNode, Long> drainingSinceNanos = new HashMap<>();
 
     /**
-     * New servers whose first connection attempt is still running, with its start time. The new topology is applied
-     * once this map is empty.
+     * Maps each new server that is still on its first connection attempt to the start time of that attempt. The new
+     * topology is applied once this map is empty.
      */
     private final Map<MemcachedNode, Long> connectingSinceNanos = new HashMap<>();
 
-    private volatile ResolvedTopology target;
+    private volatile ResolvedTopology targetTopology;
 
     TopologyConnection(ConnectionFactory factory, TopologySource source, ResolvedTopology initial) throws IOException {
         super(
@@ -52,7 +53,7 @@ final class TopologyConnection extends MemcachedConnection {
         this.source = source;
         this.topologyLocator = (TopologyLocator) locator;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(factory.getOperationTimeout());
-        this.target = initial;
+        this.targetTopology = initial;
         connect(initial);
         this.subscription = source.watch(this::prepare);
         setName("Memcached IO for " + source.name());
@@ -69,7 +70,7 @@ final class TopologyConnection extends MemcachedConnection {
             return;
         }
         try {
-            target = ResolvedTopology.of(revision.topology());
+            targetTopology = ResolvedTopology.of(revision.topology());
             selector.wakeup();
         } catch (UnknownHostException | IllegalArgumentException e) {
             getLogger()
@@ -85,7 +86,7 @@ final class TopologyConnection extends MemcachedConnection {
     @Override
     public void handleIO() throws IOException {
         super.handleIO();
-        ResolvedTopology next = target;
+        ResolvedTopology next = targetTopology;
         if (!shutDown && (!connectingSinceNanos.isEmpty() || !next.equals(topologyLocator.topology()))) {
             connect(next);
             // A new server's reconnect count is 1 until its first connection attempt succeeds or fails.

@@ -31,13 +31,13 @@ final class DocumentCache {
     private record Entry(Revision revision, DocumentFormat format, byte[] bytes) {}
 
     /** The expected text of the next hold document, split around its deadline. */
-    private record HoldTemplate(Revision copying, String prefix, String suffix) {
+    private record HoldTemplate(Revision copyingRevision, String prefix, String suffix) {
         @Nullable
         Revision match(String text) {
             String rest = text.startsWith(prefix) ? text.substring(prefix.length()) : "";
             try {
                 return rest.endsWith(suffix)
-                        ? copying.thenHolding(Instant.parse(rest.substring(0, rest.length() - suffix.length())))
+                        ? copyingRevision.thenHolding(Instant.parse(rest.substring(0, rest.length() - suffix.length())))
                         : null;
             } catch (DateTimeException | IllegalArgumentException e) {
                 return null;
@@ -78,7 +78,9 @@ final class DocumentCache {
         return bytes;
     }
 
-    /** Caches the hold and cutover documents that will follow a copying revision if no other change intervenes. */
+    /**
+     * Caches the hold and cutover documents that will follow a {@code COPYING} revision if no other change intervenes.
+     */
     void precomputeCutover(Revision copying, Store.Content content) {
         try {
             Revision holding = copying.thenHolding(Instant.parse(PLACEHOLDER_DEADLINE));

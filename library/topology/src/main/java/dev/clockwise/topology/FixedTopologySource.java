@@ -18,7 +18,7 @@ public final class FixedTopologySource implements TopologySource {
 
     @Override
     public String name() {
-        return "the topology of the command line";
+        return "the command-line topology";
     }
 
     @Override

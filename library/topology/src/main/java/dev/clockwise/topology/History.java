@@ -68,8 +68,8 @@ final class History {
     }
 
     /**
-     * Returns the entries in an inclusive version range. Entries newer than {@code current}, the revision in the store,
-     * were never published and are skipped.
+     * Returns the entries in an inclusive version range. {@code current} is the revision in the store. Newer entries
+     * are left over from interrupted writes or from restoring an older file, and are skipped.
      */
     List<HistoryEntry> readRange(long first, long last, Revision current) {
         List<HistoryEntry> entries = new ArrayList<>();
@@ -88,7 +88,7 @@ final class History {
      * Returns whether the revision is a step of a move that this instance published. Clients may be blocked until the
      * next step, so publishing that step skips all optional reads.
      */
-    boolean isOwnMove(@Nullable Revision previous) {
+    boolean isOwnMoveStep(@Nullable Revision previous) {
         return previous != null && previous.state() != Revision.State.PLAIN && previous.equals(lastPublished);
     }
 
@@ -105,7 +105,7 @@ final class History {
             String command) {
         author = author == null ? resolveAuthor() : author;
         byte[] entry =
-                pack(new HistoryEntry(Optional.of(Instant.now()), author, withoutSecrets(command), next), document);
+                pack(new HistoryEntry(Optional.of(Instant.now()), author, redactSecrets(command), next), document);
         Map<Long, byte[]> added = new HashMap<>(Map.of(next.version(), entry));
         if (expected != null
                 && previous != null
@@ -114,15 +114,15 @@ final class History {
             added.put(previous.version(), pack(manualEditEntry(previous), expected.bytes()));
         }
         Set<Long> dropped =
-                isOwnMove(previous) ? Set.of() : versionsToPrune(added.keySet(), next.version(), entry.length);
+                isOwnMoveStep(previous) ? Set.of() : versionsToPrune(added.keySet(), next.version(), entry.length);
         boolean replaced = store.replace(expected, document, added, dropped);
         lastPublished = replaced ? next : null;
         return replaced;
     }
 
     /**
-     * Returns the versions to delete: first any above {@code newest}, which remain after an older file is restored,
-     * then the oldest.
+     * Returns the versions to delete so that the history stays within its limits. Versions above {@code newest}, which
+     * remain after an older file is restored, are chosen first, followed by the oldest versions.
      */
     private Set<Long> versionsToPrune(Set<Long> added, long newest, int entryBytes) {
         List<Long> candidates = new ArrayList<>(store.versions());
@@ -192,7 +192,7 @@ final class History {
     }
 
     /** Removes credentials from URIs and masks password arguments. Errs on the side of removing too much. */
-    static String withoutSecrets(String command) {
+    static String redactSecrets(String command) {
         String[] parts = command.split("://", -1);
         for (int i = 1; i < parts.length; i++) {
             parts[i] = parts[i].substring(parts[i].lastIndexOf('@') + 1);

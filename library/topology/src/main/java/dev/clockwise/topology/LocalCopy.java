@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An on-disk copy of the last valid document of a topology store. Only the file's owner can read it, because addresses
- * may contain passwords. Several processes can share the file, since its version only increases. I/O failures are
- * logged and otherwise ignored.
+ * may contain passwords. Several processes can share the file, because a save never overwrites a newer version. I/O
+ * failures are logged and otherwise ignored.
  */
 final class LocalCopy {
 

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 
 /** Validates a proposed revision and writes it to a topology store with compare-and-set. Thread-safe. */
 final class RevisionPublisher {
-    private final String name;
+    private final String storeName;
     private final History history;
     private final StoreFollower follower;
     private final Consumer<Revision> validator;
 
-    RevisionPublisher(String name, History history, StoreFollower follower, Consumer<Revision> validator) {
-        this.name = name;
+    RevisionPublisher(String storeName, History history, StoreFollower follower, Consumer<Revision> validator) {
+        this.storeName = storeName;
         this.history = history;
         this.follower = follower;
         this.validator = validator;
@@ -72,18 +72,18 @@ final class RevisionPublisher {
                 StoreFollower.Snapshot last = follower.lastSnapshot();
                 StoreFollower.Snapshot snapshot = last != null
                                 && last.revision().version() == expectedVersion
-                                && history.isOwnMove(last.revision())
+                                && history.isOwnMoveStep(last.revision())
                         ? last
                         : follower.readAndAdopt();
                 Revision previous = snapshot.revision();
                 if (previous.version() != expectedVersion) {
                     throw new VersionConflictException(
-                            name,
+                            storeName,
                             expectedVersion,
                             previous,
                             history.readRange(expectedVersion + 1, previous.version(), previous));
                 }
-                requireEpoch(previous.topology(), next.topology());
+                requireValidEpoch(previous.topology(), next.topology());
                 next.requireReplicationKept(previous);
                 byte[] document = follower.serialize(next, snapshot.content());
                 if (history.publish(snapshot.content(), previous, next, document, command)) {
@@ -94,7 +94,7 @@ final class RevisionPublisher {
         }
     }
 
-    private static void requireEpoch(Topology previous, Topology next) {
+    private static void requireValidEpoch(Topology previous, Topology next) {
         long minEpoch = previous.placementFingerprint().equals(next.placementFingerprint())
                 ? previous.epoch()
                 : previous.nextEpoch();
@@ -108,8 +108,8 @@ final class RevisionPublisher {
         if (next.nodes().stream().noneMatch(Node::isActive)) {
             throw new IllegalArgumentException("a proposed topology must have an active node (0 of "
                     + next.nodes().size()
-                    + " are active), or no key has an owner: give a node a weight above 0, or explicitly allow"
-                    + " this; nothing was changed");
+                    + " are active): give a node a weight above 0, or explicitly allow a topology in which no key"
+                    + " has an owner; nothing was changed");
         }
     }
 }

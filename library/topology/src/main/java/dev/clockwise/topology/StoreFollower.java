@@ -24,8 +24,8 @@ final class StoreFollower implements Store.Watcher {
     record Snapshot(Store.Content content, Revision revision) {}
 
     /**
-     * Held from the start of a read until its result is adopted. Otherwise a slow read could make the store's version
-     * appear to decrease.
+     * Held from the start of a read until its result has been passed to the feed. Otherwise a slow read could make the
+     * store's version appear to decrease.
      */
     final Object lock = new Object();
     /** Guarded by {@link #lock}. */
@@ -113,8 +113,8 @@ final class StoreFollower implements Store.Watcher {
     }
 
     /**
-     * Reads the store on the calling thread and notifies the listeners. Returns whether the store contains the current
-     * revision.
+     * Reads the store on the calling thread and notifies the listeners. Returns whether a valid document was read and
+     * accepted.
      */
     boolean refresh() {
         if (closed) {

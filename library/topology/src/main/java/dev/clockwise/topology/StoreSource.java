@@ -34,7 +34,7 @@ public final class StoreSource implements TopologySource {
     private final Store store;
     private final History history;
     private final TopologyFeed feed;
-    private final SchedulerThread ownThread = new SchedulerThread("clockwise-topology");
+    private final SchedulerThread defaultScheduler = new SchedulerThread("clockwise-topology");
     private final Scheduler scheduler;
     private final StoreFollower follower;
     private final RevisionPublisher publisher;
@@ -42,11 +42,11 @@ public final class StoreSource implements TopologySource {
     private @Nullable CompletionStage<Revision> nextRead;
 
     private StoreSource(
-            Builder builder, @Nullable LocalCopy copy, Revision first, StoreFollower.@Nullable Snapshot snapshot) {
+            Builder builder, @Nullable LocalCopy copy, Revision initial, StoreFollower.@Nullable Snapshot snapshot) {
         this.store = builder.store;
         this.history = new History(store);
-        this.scheduler = builder.scheduler == null ? ownThread : builder.scheduler;
-        this.feed = new TopologyFeed(store.name(), first);
+        this.scheduler = builder.scheduler == null ? defaultScheduler : builder.scheduler;
+        this.feed = new TopologyFeed(store.name(), initial);
         this.follower = new StoreFollower(store, feed, scheduler, copy, builder.validator, snapshot);
         this.publisher = new RevisionPublisher(store.name(), history, follower, builder.validator);
     }
@@ -115,11 +115,11 @@ public final class StoreSource implements TopologySource {
         private StoreSource fromStore(@Nullable LocalCopy copy) {
             Store.Content content =
                     store.read().orElseThrow(() -> store.missing("publish one with clockwise topology apply"));
-            Revision first = StoreFollower.validate(store, store.parse(content, 0), validator);
+            Revision initial = StoreFollower.validate(store, store.parse(content, 0), validator);
             if (copy != null) {
-                copy.save(first.version(), content.bytes());
+                copy.save(initial.version(), content.bytes());
             }
-            return new StoreSource(this, copy, first, new StoreFollower.Snapshot(content, first));
+            return new StoreSource(this, copy, initial, new StoreFollower.Snapshot(content, initial));
         }
 
         private StoreSource fromCopy(LocalCopy copy, Revision saved) {
@@ -142,8 +142,8 @@ public final class StoreSource implements TopologySource {
      * @throws VersionConflictException if the store already contains a topology
      * @throws DocumentException if the store is unreachable, or its content is corrupt and may not be overwritten
      */
-    public static Revision create(Store store, Revision first, String command, boolean overwriteCorrupt) {
-        return RevisionPublisher.create(store, first, command, overwriteCorrupt);
+    public static Revision create(Store store, Revision initial, String command, boolean overwriteCorrupt) {
+        return RevisionPublisher.create(store, initial, command, overwriteCorrupt);
     }
 
     /** Returns the history of a store, oldest first. Works even if the current document is corrupt or missing. */
@@ -152,8 +152,8 @@ public final class StoreSource implements TopologySource {
     }
 
     /**
-     * Reads the store on the calling thread and notifies the listeners. Returns whether the store contains the current
-     * revision.
+     * Reads the store on the calling thread and notifies the listeners. Returns whether a valid document was read and
+     * accepted.
      */
     public boolean refresh() {
         return follower.refresh();
@@ -214,9 +214,9 @@ public final class StoreSource implements TopologySource {
     }
 
     @Override
-    public List<HistoryEntry> history(long first, long last) {
+    public List<HistoryEntry> history(long firstVersion, long lastVersion) {
         refresh();
-        return history.readRange(first, last, current());
+        return history.readRange(firstVersion, lastVersion, current());
     }
 
     @Override
@@ -255,7 +255,7 @@ public final class StoreSource implements TopologySource {
     public void close() {
         follower.close();
         failPending();
-        ownThread.close();
+        defaultScheduler.close();
         store.close();
     }
 

@@ -117,8 +117,8 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     /**
-     * Builds the error for a version that did not increase. It refers to the epoch if the documents do not use separate
-     * versions.
+     * Builds the error for a version that did not increase. The message says "epoch" instead of "version" if the two
+     * numbers are equal in both revisions, as in documents without a version field.
      */
     private DocumentException staleVersionError(Revision current, Revision candidate) {
         boolean onlyEpochs = current.version() == current.topology().epoch()
@@ -128,15 +128,14 @@ public final class TopologyFeed implements AutoCloseable {
         if (candidate.version() < current.version()) {
             problem = field + " must not decrease from " + current.version() + " (was " + candidate.version() + ")";
         } else if (candidate.topology().epoch() > current.topology().epoch()) {
-            problem = "a change must raise the version, not only the epoch (was still version " + candidate.version()
+            problem = "a change must raise the version, not only the epoch (the version is still " + candidate.version()
                     + ")";
         } else {
-            problem = "a change must raise the " + field + " (was still " + candidate.version()
-                    + ", with different content)";
+            problem = "the content changed, but the " + field + " is still " + candidate.version();
         }
         String remedy = current.version() == Long.MAX_VALUE
                 ? "no higher " + field + " exists, so " + Formatting.resetInstructions(field)
-                : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
+                : (onlyEpochs ? "set it to " : "set the version to ") + (current.version() + 1) + " or more";
         return new DocumentException(name, problem + ": " + remedy); // fail() logs which version stays in use
     }
 

@@ -90,7 +90,10 @@ public interface TopologySource extends AutoCloseable {
                 new UnsupportedOperationException(name() + " does not support permission checks"));
     }
 
-    /** Returns whether other processes can publish while this one cannot reach the store. False for a file. */
+    /**
+     * Returns whether other processes may still be able to publish while this process cannot reach the store. False for
+     * a file.
+     */
     boolean isRemote();
 
     /** Returns all retained history entries, oldest first, ending with the current version. Blocks on the store. */

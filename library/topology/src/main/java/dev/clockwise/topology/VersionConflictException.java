@@ -18,8 +18,8 @@ public final class VersionConflictException extends RuntimeException {
 
     /** Creates an exception for a conflict in the named source. */
     public VersionConflictException(String source, long expected, Revision actual, List<HistoryEntry> since) {
-        super(Formatting.escape(source) + ": the topology must be at version " + expected
-                + " for this change (was at version " + actual.version() + describeLastChange(since)
+        super(Formatting.escape(source) + ": this change expects topology version " + expected + " (found version "
+                + actual.version() + describeLastChange(since)
                 + "): review the current topology and try again; nothing was changed");
         this.expected = expected;
         this.actual = actual;

@@ -145,7 +145,7 @@ class StoreSourceTest {
         assertThat(start().versions()).containsExactly(20L);
         put(at(5));
         RecordingListener restarted = start();
-        assertThat(restarted.problems()).singleElement().asString().contains("write version: 21");
+        assertThat(restarted.problems()).singleElement().asString().contains("set the version to 21");
         StoreSource.builder(store).scheduler(scheduler).open().propose(5, at(5).withVersion(21), "restore");
         scheduler.run();
         assertThat(running.versions()).containsExactly(20L, 21L).isEqualTo(restarted.versions());

@@ -54,8 +54,7 @@ class TopologyFeedTest {
                 .isInstanceOf(DocumentException.class)
                 .hasMessage("source: epoch must not decrease from 7 (was 6): set it to 8 or more");
         assertThatThrownBy(() -> feed.adopt(Revision.of(at(8).topology().withEpoch(7))))
-                .hasMessage(
-                        "source: a change must raise the epoch (was still 7, with different content): set it to 8 or more");
+                .hasMessage("source: the content changed, but the epoch is still 7: set it to 8 or more");
         Revision same = feed.current();
         feed.adopt(at(7));
         assertThat(feed.current()).isSameAs(same);

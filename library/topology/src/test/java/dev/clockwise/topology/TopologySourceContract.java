@@ -228,12 +228,12 @@ public abstract class TopologySourceContract {
         eventually(() -> !listener.problems().isEmpty());
         assertThat(listener.problems())
                 .singleElement()
-                .satisfies(problem -> assertThat(problem)
-                        .hasMessageContaining("a change must raise the epoch (was still 7, with different content)"));
+                .satisfies(problem ->
+                        assertThat(problem).hasMessageContaining("the content changed, but the epoch is still 7"));
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(refused(source.propose(7, at(8), "test")))
                 .as("a proposal does not overwrite what somebody wrote by hand")
-                .hasMessageContaining("a change must raise the epoch");
+                .hasMessageContaining("the content changed, but the epoch is still");
     }
 
     @Test
@@ -361,7 +361,8 @@ public abstract class TopologySourceContract {
     void raisingOnlyTheEpochReportsVersionError() throws Exception {
         TopologySource source = source(at(7).withVersion(20));
         store(TopologyDocument.write(at(8).withVersion(20), DocumentFormat.YAML));
-        assertThat(refused(source.read())).hasMessageContainingAll("not only the epoch", "write version: 21 or more");
+        assertThat(refused(source.read()))
+                .hasMessageContainingAll("not only the epoch", "set the version to 21 or more");
     }
 
     @Test

@@ -41,8 +41,8 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private static final int CHECK_INTERVAL_SECONDS = 10;
 
     /**
-     * How often to recheck write permission on the topology store once it is granted. Until then, the shorter check
-     * interval applies.
+     * Interval between checks of write access to the topology store, once access has been confirmed. Until then,
+     * {@link #CHECK_INTERVAL_SECONDS} applies.
      */
     private static final int PERMISSION_INTERVAL_SECONDS = 60;
 
@@ -128,7 +128,8 @@ public final class PresenceAnnouncer implements AutoCloseable {
     }
 
     private void refresh() {
-        CompletableFuture<?> unused = announce(); // failure is safe: without a record, an audit does not remove keys
+        CompletableFuture<?> unused =
+                announce(); // a failure is safe to ignore: without a record, an audit does not remove keys by default
     }
 
     private CompletableFuture<?> announce() {

@@ -48,8 +48,8 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
     }
 
     /**
-     * Scans the target nodes before the given topology version is changed. Takes at most two seconds; nodes that fail
-     * are reported as unchecked.
+     * Samples the target nodes ahead of a topology change. {@code version} is the current topology version. Takes at
+     * most two seconds; nodes that fail are reported as unchecked.
      */
     public static StaleValues scan(List<Node> targets, Placement before, Placement after, long version) {
         try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, version, options -> options)) {

@@ -30,15 +30,15 @@ public final class LocalCluster implements AutoCloseable {
     private final RedisBinary binary;
     private final List<String> options = new ArrayList<>(List.of(DEFAULT_OPTIONS.split(" ", -1)));
     private final String password;
-    private final int primaries;
+    private final int primaryCount;
     private final int replicasPerPrimary;
 
     /** The primaries, then the replicas, then the spares. */
     private final List<LocalRedis> servers = new CopyOnWriteArrayList<>();
 
-    private LocalCluster(RedisBinary binary, int primaries, int replicasPerPrimary, List<String> extraOptions) {
+    private LocalCluster(RedisBinary binary, int primaryCount, int replicasPerPrimary, List<String> extraOptions) {
         this.binary = binary;
-        this.primaries = primaries;
+        this.primaryCount = primaryCount;
         this.replicasPerPrimary = replicasPerPrimary;
         int passwordIndex = extraOptions.lastIndexOf("--requirepass");
         password = passwordIndex >= 0 && passwordIndex + 1 < extraOptions.size()
@@ -94,11 +94,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void formCluster() throws IOException, InterruptedException {
-        int count = primaries * (1 + replicasPerPrimary);
+        int count = primaryCount * (1 + replicasPerPrimary);
         for (int i = 0; i < count; i++) {
             LocalRedis server = startSpare();
             execute(server, "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
-            if (i < primaries) {
+            if (i < primaryCount) {
                 execute(
                         server,
                         IntStream.range(firstSlot(i), firstSlot(i + 1))
@@ -110,7 +110,7 @@ public final class LocalCluster implements AutoCloseable {
                 execute(server, "CLUSTER MEET " + LocalRedis.HOST + " " + earlier.port());
             }
         }
-        for (int i = 0; i < count - primaries; i++) {
+        for (int i = 0; i < count - primaryCount; i++) {
             LocalRedis replica = replicas().get(i);
             String id = execute(servers.get(i / replicasPerPrimary), "CLUSTER MYID");
             awaitReplyLines(replica, "CLUSTER NODES", id, 1);
@@ -133,14 +133,14 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalRedis server : servers) {
             awaitReplyLines(server, "CLUSTER INFO", "cluster_state:ok", 1);
             awaitReplyLines(server, "CLUSTER INFO", "cluster_slots_ok:" + SLOTS, 1);
-            awaitReplyLines(server, "CLUSTER NODES", "slave ", count - primaries);
-            awaitReplyLines(server, "CLUSTER NODES", "master ", primaries);
+            awaitReplyLines(server, "CLUSTER NODES", "slave ", count - primaryCount);
+            awaitReplyLines(server, "CLUSTER NODES", "master ", primaryCount);
             awaitReplyLines(server, "CLUSTER NODES", "handshake", 0);
         }
     }
 
     private int firstSlot(int primary) {
-        return Math.round((float) primary * SLOTS / primaries);
+        return Math.round((float) primary * SLOTS / primaryCount);
     }
 
     /** Polls a command until exactly {@code expectedLines} lines of its reply contain the text. */
@@ -197,7 +197,7 @@ public final class LocalCluster implements AutoCloseable {
      * @return the primaries, in slot order
      */
     public List<LocalRedis> primaries() {
-        return List.copyOf(servers).subList(0, primaries);
+        return List.copyOf(servers).subList(0, primaryCount);
     }
 
     /**
@@ -206,12 +206,12 @@ public final class LocalCluster implements AutoCloseable {
      * @return the replicas, grouped by primary
      */
     public List<LocalRedis> replicas() {
-        return List.copyOf(servers).subList(primaries, primaries * (1 + replicasPerPrimary));
+        return List.copyOf(servers).subList(primaryCount, primaryCount * (1 + replicasPerPrimary));
     }
 
     /**
-     * Starts an empty server with the same options that has not joined the cluster. It is stopped when the cluster is
-     * closed.
+     * Starts an empty server with the same options as the other servers, without adding it to the cluster. The server
+     * is stopped when the cluster is closed.
      *
      * @return the running server
      * @throws IOException if the server fails to start

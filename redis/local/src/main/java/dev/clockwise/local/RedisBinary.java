@@ -164,7 +164,7 @@ public record RedisBinary(Path path, String product, String version) {
             }
             RedisBinary binary = new RedisBinary(file, matcher.group(1) == null ? "Valkey" : "Redis", matcher.group(2));
             if (!binary.isAtLeast(6, 2)) {
-                throw new IOException(file + " is " + binary);
+                throw new IOException(file + " is " + binary + ", which is too old");
             }
             return binary;
         } finally {

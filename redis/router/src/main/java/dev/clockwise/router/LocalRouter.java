@@ -98,14 +98,14 @@ public final class LocalRouter implements AutoCloseable {
                 List.of());
         ownedSource = ownsSource ? source : null;
         loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
-        RedisRouter started = null;
+        RedisRouter startedRouter = null;
         try {
-            started = new RedisRouter(source, loops, fleetOptions, FailurePolicy.STAND_IN_LIFE);
-            router = started;
-            channel = listen(loops, started, clientPolicy);
+            startedRouter = new RedisRouter(source, loops, fleetOptions, FailurePolicy.STAND_IN_LIFE);
+            router = startedRouter;
+            channel = listen(loops, startedRouter, clientPolicy);
         } catch (RuntimeException e) {
-            if (started != null) {
-                started.close();
+            if (startedRouter != null) {
+                startedRouter.close();
             }
             loops.close();
             throw e;

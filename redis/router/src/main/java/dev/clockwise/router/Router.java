@@ -138,8 +138,7 @@ public final class Router implements AutoCloseable {
 
     static byte[][] requireCommandName(byte[][] arguments) {
         if (arguments.length == 0) {
-            throw new IllegalArgumentException(
-                    "a command must have a name (was empty): pass the name as the first argument");
+            throw new IllegalArgumentException("the command is empty: pass the command name as the first argument");
         }
         return arguments;
     }
@@ -193,7 +192,7 @@ public final class Router implements AutoCloseable {
         if (value instanceof Value.Number number) {
             return number.number();
         }
-        throw new CommandException("ERR expected an integer reply from the node (was " + value + ")");
+        throw new CommandException("ERR expected an integer reply from the node, but received " + value);
     }
 
     /** Returns the value of a key, or empty if the key does not exist. */

@@ -181,8 +181,8 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /**
-     * Starts advertising the served topology version on each node, which an audit checks before removing stray keys.
-     * Call at most once.
+     * Starts advertising this router's topology version on each node. An audit checks these versions before it deletes
+     * keys from nodes that do not own them. Does nothing for Redis Cluster. Call at most once.
      */
     public void startAnnouncingPresence() {
         if (!fleet().table().isCluster()) {
@@ -190,7 +190,10 @@ public final class RedisListener implements AutoCloseable {
         }
     }
 
-    /** Returns the stale values that the last placement change exposed. */
+    /**
+     * Returns the report on stale values: outdated copies of keys that became readable again after the last placement
+     * change.
+     */
     public StaleValues staleValues() {
         return staleValueMonitor.latest();
     }

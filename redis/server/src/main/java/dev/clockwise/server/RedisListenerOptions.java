@@ -10,7 +10,7 @@ import java.time.Duration;
 /**
  * The configuration of a {@link RedisListener}.
  *
- * @param clusterName the name used in logs and in the {@code clusterName} metric label
+ * @param clusterName the name used in logs and in the {@code cluster} metric label
  * @param address the address to bind; port 0 picks a free port
  * @param threads the number of event loops
  * @param fleet the options for connections to nodes

@@ -28,11 +28,11 @@ public final class RouterServer implements AutoCloseable {
     private final List<RunningCluster> clusters = new CopyOnWriteArrayList<>();
 
     /**
-     * A running entry of the server document.
+     * One entry under {@code clusters}, after it has been started.
      *
-     * @param settings its configuration
-     * @param source its topology source
-     * @param listener its client listener
+     * @param settings the entry's configuration
+     * @param source the source of its topology
+     * @param listener the listener for its clients
      */
     public record RunningCluster(ClusterSettings settings, TopologySource source, RedisListener listener) {}
 
@@ -126,7 +126,7 @@ public final class RouterServer implements AutoCloseable {
                 : options.withTls(NodeTlsContexts.create(ca, clientIdentity));
     }
 
-    /** Returns the running entries in document order. */
+    /** Returns the started {@code clusters} entries, in configuration order. */
     public List<RunningCluster> clusters() {
         return List.copyOf(clusters);
     }

@@ -141,6 +141,14 @@ class TlsTest {
     }
 
     @Test
+    void oversizedCertificateFileIsRejectedWithTheLimit() throws IOException {
+        Files.write(folder.resolve("huge.crt"), new byte[2 << 20]);
+        assertThatThrownBy(() -> TestServer.ofFields(folder, ", tls: { certificate: huge.crt, key: huge.crt }"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("huge.crt must be at most");
+    }
+
+    @Test
     void mismatchedCertificateAndKeyFailStartup() {
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,

@@ -30,7 +30,7 @@ public final class Chromium implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int TIMEOUT_SECONDS = 90;
-    private static final Pattern NAVIGATED =
+    private static final Pattern NAVIGATION_ERROR =
             Pattern.compile("target navigated|context was destroyed|Cannot find .*context");
     private static final Map<String, Integer> KEY_CODES = Map.of(
             "Tab", 9, "Enter", 13, "Escape", 27, " ", 32, "End", 35, "Home", 36, "ArrowLeft", 37, "ArrowRight", 39);
@@ -71,12 +71,13 @@ public final class Chromium implements AutoCloseable {
         }
         process = builder.start();
         try {
-            Path port = directory.resolve("DevToolsActivePort");
-            waitUntil("Chromium is listening", () -> port.toFile().length() > 0 || !process.isAlive());
+            Path portFile = directory.resolve("DevToolsActivePort");
+            waitUntil("Chromium is listening", () -> portFile.toFile().length() > 0 || !process.isAlive());
             socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
                     .buildAsync(
-                            URI.create("ws://127.0.0.1:" + String.join("", Files.readAllLines(port))), new Listener())
+                            URI.create("ws://127.0.0.1:" + String.join("", Files.readAllLines(portFile))),
+                            new Listener())
                     .join();
             openTab();
         } catch (IOException | RuntimeException | AssertionError e) {
@@ -145,7 +146,7 @@ public final class Chromium implements AutoCloseable {
         socket.sendText((sessionId == null ? message : message.put("sessionId", sessionId)).toString(), true)
                 .join();
         JsonNode reply = future.orTimeout(TIMEOUT_SECONDS, SECONDS).join();
-        if (NAVIGATED.matcher(reply.at("/error/message").asString("")).find()) {
+        if (NAVIGATION_ERROR.matcher(reply.at("/error/message").asString("")).find()) {
             throw new NavigatedAwayError(method + " failed: " + reply);
         }
         if (reply.has("error") || reply.get("result").has("exceptionDetails")) {
@@ -175,9 +176,9 @@ public final class Chromium implements AutoCloseable {
     }
 
     private void load(String url) {
-        int loaded = events("Page.loadEventFired").size();
+        int previousLoadCount = events("Page.loadEventFired").size();
         call("Page.navigate", Map.of("url", url));
-        waitUntil(url + " is loaded", () -> events("Page.loadEventFired").size() > loaded);
+        waitUntil(url + " is loaded", () -> events("Page.loadEventFired").size() > previousLoadCount);
     }
 
     /** Sets the size of the window. */

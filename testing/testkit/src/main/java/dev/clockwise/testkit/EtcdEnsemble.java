@@ -64,18 +64,18 @@ public final class EtcdEnsemble implements Ensemble {
 
     @Override
     public void restart(int member) throws IOException, InterruptedException {
-        int peer = peerPorts.get(member);
+        int peerPort = peerPorts.get(member);
         String initialCluster =
                 peerPorts.stream().map(port -> "m" + port + "=" + url(port)).collect(Collectors.joining(","));
         members.get(member)
                 .start(
                         () -> true,
                         List.of(
-                                "--name=m" + peer,
+                                "--name=m" + peerPort,
                                 "--listen-client-urls=" + url(ports.get(member)),
                                 "--advertise-client-urls=" + url(ports.get(member)),
-                                "--listen-peer-urls=" + url(peer),
-                                "--initial-advertise-peer-urls=" + url(peer),
+                                "--listen-peer-urls=" + url(peerPort),
+                                "--initial-advertise-peer-urls=" + url(peerPort),
                                 "--initial-cluster=" + initialCluster,
                                 "--bcrypt-cost=4"));
     }
@@ -88,13 +88,13 @@ public final class EtcdEnsemble implements Ensemble {
     public int awaitLeader() throws InterruptedException {
         return LeaderProbe.awaitLeader(ports, port -> {
             String status = post(port, "maintenance/status", "{}");
-            return number(status, "leader").equals(number(status, "member_id"));
+            return numberField(status, "leader").equals(numberField(status, "member_id"));
         });
     }
 
     @Override
     public void invalidateWatches() throws IOException, InterruptedException {
-        String revision = number(call("kv/put", "{\"key\":\"AQ==\"}"), "revision");
+        String revision = numberField(call("kv/put", "{\"key\":\"AQ==\"}"), "revision");
         call("kv/compaction", "{\"physical\":true,\"revision\":" + revision + "}");
     }
 
@@ -116,10 +116,10 @@ public final class EtcdEnsemble implements Ensemble {
         return response.body();
     }
 
-    private static String number(String json, String field) throws IOException {
+    private static String numberField(String json, String field) throws IOException {
         Matcher matcher = Pattern.compile("\"" + field + "\":\\s*\"(\\d+)\"").matcher(json);
         if (!matcher.find()) {
-            throw new IOException("no " + field + " in " + json);
+            throw new IOException("field \"" + field + "\" is missing from the etcd response " + json);
         }
         return matcher.group(1);
     }

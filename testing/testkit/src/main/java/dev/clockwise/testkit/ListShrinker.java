@@ -11,7 +11,8 @@ final class ListShrinker {
     private ListShrinker() {}
 
     /**
-     * Returns a subsequence that still fails, but passes if any one element is removed.
+     * Returns a subsequence that still fails. Unless the attempt limit was reached, it passes if any one element is
+     * removed.
      *
      * <p>Removes chunks of decreasing size, from half the list down to single elements, and repeats the single-element
      * pass until it removes nothing. Takes about n log n attempts if little can be removed.
@@ -29,8 +30,8 @@ final class ListShrinker {
                     from += chunkSize;
                 }
             }
-            boolean again = chunkSize == 1 && smallest.size() < previousSize && attempts < MAX_ATTEMPTS;
-            chunkSize = again ? 1 : chunkSize / 2;
+            boolean repeatPass = chunkSize == 1 && smallest.size() < previousSize && attempts < MAX_ATTEMPTS;
+            chunkSize = repeatPass ? 1 : chunkSize / 2;
         }
         return smallest;
     }

@@ -61,7 +61,7 @@ public final class NetworkFault {
     }
 
     /**
-     * Returns a fault that resets (RST) each connection after forwarding a number of further reply bytes.
+     * Returns a fault that resets (RST) each connection after forwarding {@code bytes} more reply bytes.
      *
      * @param bytes the number of bytes per connection; must be positive
      */
@@ -70,7 +70,7 @@ public final class NetworkFault {
     }
 
     /**
-     * Returns a fault that stalls each connection's replies after forwarding a number of further bytes. The rest is
+     * Returns a fault that stalls each connection's replies after forwarding {@code bytes} more bytes. The rest is
      * delivered when the fault ends.
      *
      * @param bytes the number of bytes per connection; must be positive

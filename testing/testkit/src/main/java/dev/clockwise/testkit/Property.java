@@ -19,8 +19,8 @@ import org.opentest4j.TestAbortedException;
  * <p>Cases run sequentially on the calling thread. Thread-safe.
  */
 public final class Property {
-    static final String SEED = "clockwise.seed";
-    static final String CASES = "clockwise.cases";
+    static final String SEED_PROPERTY = "clockwise.seed";
+    static final String CASES_PROPERTY = "clockwise.cases";
 
     private Property() {}
 
@@ -35,15 +35,15 @@ public final class Property {
      * @throws IllegalArgumentException if {@code cases} or a system property is out of range
      */
     public static void check(String name, int cases, Consumer<SplittableRandom> test) {
-        long count = requirePositive("cases", cases) * requirePositive(CASES, longProperty(CASES, 1));
-        long seed = longProperty(SEED, name.hashCode());
+        long count = requirePositive("cases", cases) * requirePositive(CASES_PROPERTY, longProperty(CASES_PROPERTY, 1));
+        long seed = longProperty(SEED_PROPERTY, name.hashCode());
         SplittableRandom seeds = new SplittableRandom(seed).split();
-        for (long number = 1; number <= count; number++, seed = seeds.nextLong()) {
+        for (long caseNumber = 1; caseNumber <= count; caseNumber++, seed = seeds.nextLong()) {
             Throwable failure = runCatching(test, new SplittableRandom(seed));
             if (failure != null) {
                 throw new AssertionError(
-                        name + ": case " + number + " of " + count + " failed, replay it with -D" + SEED + "=" + seed
-                                + System.lineSeparator() + failure,
+                        name + ": case " + caseNumber + " of " + count + " failed, replay it with -D" + SEED_PROPERTY
+                                + "=" + seed + System.lineSeparator() + failure,
                         failure);
             }
         }

@@ -143,7 +143,8 @@ final class ProxiedConnection {
                 firstClientBytes = StandardCharsets.ISO_8859_1
                         .decode(direction.bytes.slice(0, direction.bytes.limit()))
                         .toString();
-                return; // Forward in the next iteration: these bytes may select a fault.
+                return; // Forward in the next iteration, after the proxy has checked whether these bytes identify an
+                // isolated client.
             }
             if (direction.dueNanos > nowNanos) {
                 return;

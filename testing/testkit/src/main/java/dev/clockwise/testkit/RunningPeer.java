@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class RunningPeer implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Set<RunningPeer> OPEN = ConcurrentHashMap.newKeySet();
+    private static final Set<RunningPeer> OPEN_PEERS = ConcurrentHashMap.newKeySet();
 
     static {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> OPEN.forEach(RunningPeer::closeAtExit)));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> OPEN_PEERS.forEach(RunningPeer::closeAtExit)));
     }
 
     /** Checks whether a server has finished starting. */
@@ -53,7 +53,7 @@ public final class RunningPeer implements AutoCloseable {
         peer = Peer.named(executable);
         this.executable = peer.require();
         directory = Files.createTempDirectory("clockwise-" + executable + "-");
-        OPEN.add(this);
+        OPEN_PEERS.add(this);
     }
 
     /** Returns the working directory, which is deleted on close. */
@@ -135,7 +135,7 @@ public final class RunningPeer implements AutoCloseable {
                 child.onExit().join();
             }
         }
-        OPEN.remove(this);
+        OPEN_PEERS.remove(this);
         if (Files.exists(directory)) {
             List<Path> files;
             try (Stream<Path> paths = Files.walk(directory)) {

@@ -31,7 +31,7 @@ public enum SavedForm {
     GZIP,
     GZIP_OF_POWERSHELL;
 
-    /** Encodes text with {@code \n} line endings in this form. */
+    /** Converts text, whose lines must end with {@code \n}, to this encoding and line ending. */
     public byte[] encode(String text) {
         return switch (this) {
             case CLEAN -> text.getBytes(UTF_8);

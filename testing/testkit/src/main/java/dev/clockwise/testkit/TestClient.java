@@ -41,10 +41,10 @@ public final class TestClient implements AutoCloseable {
 
     /** Splits a line at spaces, encoding each character as one byte. */
     public static byte[][] splitArguments(String line) {
-        return bytes(line.split(" ", -1), ISO_8859_1);
+        return encodeArguments(line.split(" ", -1), ISO_8859_1);
     }
 
-    private static byte[][] bytes(String[] arguments, Charset charset) {
+    private static byte[][] encodeArguments(String[] arguments, Charset charset) {
         return Arrays.stream(arguments)
                 .map(argument -> argument.getBytes(charset))
                 .toArray(byte[][]::new);
@@ -53,16 +53,16 @@ public final class TestClient implements AutoCloseable {
     /** Encodes a command as a RESP array. */
     public static byte[] request(byte[]... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(line("*" + arguments.length));
+        out.writeBytes(encodeLine("*" + arguments.length));
         for (byte[] argument : arguments) {
-            out.writeBytes(line("$" + argument.length));
+            out.writeBytes(encodeLine("$" + argument.length));
             out.writeBytes(argument);
-            out.writeBytes(line(""));
+            out.writeBytes(encodeLine(""));
         }
         return out.toByteArray();
     }
 
-    private static byte[] line(String text) {
+    private static byte[] encodeLine(String text) {
         return (text + "\r\n").getBytes(ISO_8859_1);
     }
 
@@ -73,7 +73,7 @@ public final class TestClient implements AutoCloseable {
 
     /** Sends a command in UTF-8 without waiting for the reply. */
     public void send(String... arguments) throws IOException {
-        send(request(bytes(arguments, UTF_8)));
+        send(request(encodeArguments(arguments, UTF_8)));
     }
 
     /** Sends a command and returns its reply. */
@@ -92,16 +92,16 @@ public final class TestClient implements AutoCloseable {
         ByteArrayOutputStream reply = new ByteArrayOutputStream();
         for (long pendingValues = 1; pendingValues > 0; pendingValues--) {
             String header = readLine();
-            reply.writeBytes(line(header));
+            reply.writeBytes(encodeLine(header));
             switch (header.charAt(0)) {
                 case '+', '-', ':', '_', ',', '#', '(' -> {}
-                case '*', '~', '>' -> pendingValues += Math.max(0, number(header));
-                case '%' -> pendingValues += 2 * number(header);
-                case '|' -> pendingValues += 2 * number(header) + 1;
+                case '*', '~', '>' -> pendingValues += Math.max(0, parseHeaderNumber(header));
+                case '%' -> pendingValues += 2 * parseHeaderNumber(header);
+                case '|' -> pendingValues += 2 * parseHeaderNumber(header) + 1;
                 case '$', '=', '!' -> {
-                    if (number(header) >= 0) {
-                        reply.writeBytes(readBody(number(header)));
-                        reply.writeBytes(line(""));
+                    if (parseHeaderNumber(header) >= 0) {
+                        reply.writeBytes(readBody(parseHeaderNumber(header)));
+                        reply.writeBytes(encodeLine(""));
                     }
                 }
                 default -> throw new IOException("the line \"" + header + "\" is not the start of a reply");
@@ -129,10 +129,10 @@ public final class TestClient implements AutoCloseable {
         if (header.isEmpty() || header.charAt(0) != type) {
             throw new IOException("expected a reply that starts with " + type + " but got \"" + header + "\"");
         }
-        return number(header);
+        return parseHeaderNumber(header);
     }
 
-    private static long number(String header) {
+    private static long parseHeaderNumber(String header) {
         return Long.parseLong(header.substring(1));
     }
 

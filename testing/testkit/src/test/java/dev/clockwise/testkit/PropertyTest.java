@@ -17,8 +17,8 @@ import org.junit.jupiter.api.util.ClearSystemProperty;
 import org.junit.jupiter.api.util.SetSystemProperty;
 import org.opentest4j.TestAbortedException;
 
-@ClearSystemProperty(key = Property.SEED)
-@ClearSystemProperty(key = Property.CASES)
+@ClearSystemProperty(key = Property.SEED_PROPERTY)
+@ClearSystemProperty(key = Property.CASES_PROPERTY)
 class PropertyTest {
     @Test
     void eachCaseGetsDifferentRandomValues() {
@@ -31,7 +31,7 @@ class PropertyTest {
     }
 
     @Test
-    @SetSystemProperty(key = Property.CASES, value = "20")
+    @SetSystemProperty(key = Property.CASES_PROPERTY, value = "20")
     void casesAreMultiplied() {
         assertThat(drawn("a", 7)).hasSize(140);
     }
@@ -60,7 +60,7 @@ class PropertyTest {
     }
 
     @Test
-    @SetSystemProperty(key = Property.SEED, value = "0")
+    @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0")
     void theNamedSeedReplaysTheFailingCase() {
         List<Integer> failed = new ArrayList<>();
         Consumer<SplittableRandom> mostlyHolds = random -> {
@@ -71,7 +71,7 @@ class PropertyTest {
             }
         };
         String first = message(() -> Property.check("mostly holds", 10_000, mostlyHolds));
-        System.setProperty(Property.SEED, seedIn(first));
+        System.setProperty(Property.SEED_PROPERTY, seedIn(first));
         String replayed = message(() -> Property.check("mostly holds", 10_000, mostlyHolds));
 
         assertThat(first).doesNotContain("case 1 of");
@@ -96,7 +96,7 @@ class PropertyTest {
     }
 
     @Test
-    @SetSystemProperty(key = Property.SEED, value = "0x12")
+    @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0x12")
     void aSeedIsADecimalLong() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Property.check("any", 1, random -> {}))
@@ -116,7 +116,7 @@ class PropertyTest {
     }
 
     @Test
-    @SetSystemProperty(key = Property.SEED, value = "0")
+    @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0")
     void theNamedSeedReplaysTheFailingList() {
         List<List<Integer>> failed = new ArrayList<>();
         Runnable check = () -> Property.checkSequence("no 7 before a 3", 200, PropertyTest::digits, digits -> {
@@ -128,7 +128,7 @@ class PropertyTest {
         String first = message(check);
         List<List<Integer>> tried = List.copyOf(failed);
         failed.clear();
-        System.setProperty(Property.SEED, seedIn(first));
+        System.setProperty(Property.SEED_PROPERTY, seedIn(first));
 
         assertThat(failure(check)).hasMessageContaining("case 1 of 200");
         assertThat(failed).isEqualTo(tried);

@@ -3,8 +3,8 @@ package dev.clockwise.dialect.hash;
 /**
  * Hash functions over UTF-16 code units, as computed by Java and JavaScript programs. Stateless.
  *
- * <p>Keys are decoded with {@link Utf16}. If the original computes in 64 bits and truncates to 32, these functions use
- * 32-bit arithmetic only if it gives the same result.
+ * <p>Keys are decoded with {@link Utf16}. Some original implementations compute in 64 bits and truncate the result to
+ * 32. This class uses 32-bit arithmetic for them if the result is identical.
  */
 final class Utf16Hash {
 

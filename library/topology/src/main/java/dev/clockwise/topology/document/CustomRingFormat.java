@@ -31,7 +31,7 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
 
     private static final String GIVEN = "given";
     private static final String SIGNED = "signed";
-    private static final List<String> POSITIONS = List.of("unsigned", SIGNED);
+    private static final List<String> POSITION_CHOICES = List.of("unsigned", SIGNED);
 
     /** The rules for converting weights to point counts, keyed by the value of the {@code count} option. */
     private static final Map<String, PointCount> POINT_COUNTS_BY_NAME = Stream.<PointCount>concat(
@@ -76,8 +76,8 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
                 .withTag(options.tag())
                 .withPrefix(options.text("keyPrefix", ""));
         Value positions = options.find("positions");
-        boolean signed =
-                positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
+        boolean signed = positions != null
+                && positions.word("positions", POSITION_CHOICES).equals(SIGNED);
         return ring.withKeyHash(options.wrapErrors("positions", () -> keyHash.withSigned(signed)))
                 .withMaxPoints(RingFormat.readMaxPoints(options))
                 .withBoundary(options.choice("boundary", Boundary.values(), Boundary.AT_OR_AFTER))
@@ -86,13 +86,13 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
 
     private static RingRule readRingWithGivenPoints(OptionReader options, Space space) {
         rejectUnusedOptions(options);
-        return readHash(options, space).withGivenPoints();
+        return readBaseRing(options, space).withGivenPoints();
     }
 
     private static RingRule readRingWithLabels(OptionReader options, Space space) {
         options.require("hash");
         LabelTemplate label = readLabel(options);
-        RingRule ring = readHash(options, space)
+        RingRule ring = readBaseRing(options, space)
                 .withPoints(RingFormat.readPoints(options))
                 .withCount(readCount(options));
         return options.wrapErrors("points", () -> ring.withLabel(label));
@@ -154,7 +154,7 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
     }
 
     /** Creates a ring rule from the {@code hash}, {@code cut} and {@code pointsPerLabel} options. */
-    private static RingRule readHash(OptionReader options, Space space) {
+    private static RingRule readBaseRing(OptionReader options, Space space) {
         HashFunction function = options.hashFunction("hash", HashFunction.XXH3_64);
         DigestCut cut = options.cut("cut", function);
         int maxPointsPerLabel = (function.digestBytes() - cut.offset()) / cut.bytes();

@@ -52,14 +52,15 @@ final class DialectFormat extends PlacementFormat<DialectRule> {
 
     @Override
     DialectRule read(OptionReader options) {
-        Map<String, String> chosen = new LinkedHashMap<>();
+        Map<String, String> parameterValues = new LinkedHashMap<>();
         for (Parameter parameter : dialect.parameters()) {
             Value value = options.find(parameter.name());
             if (value != null) {
-                chosen.put(parameter.name(), read(parameter, value));
+                parameterValues.put(parameter.name(), read(parameter, value));
             }
         }
-        return options.wrapErrors(() -> dialect.blamed(chosen).orElse(FIELD), () -> dialect.rule(chosen));
+        return options.wrapErrors(
+                () -> dialect.blamed(parameterValues).orElse(FIELD), () -> dialect.rule(parameterValues));
     }
 
     private static String read(Parameter parameter, Value value) {

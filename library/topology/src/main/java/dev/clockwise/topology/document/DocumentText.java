@@ -35,20 +35,18 @@ final class DocumentText {
     /** Rejects invalid UTF-8 bytes, control characters and unpaired surrogates. */
     static void requireText(String text, String name) {
         for (int i = 0; i < text.length(); i++) {
-            if (!isText(text, i)) {
+            if (!isAllowedChar(text, i)) {
                 int c = text.charAt(i);
                 Place location = locationAfter(text.substring(0, i), name);
                 if (TextDecoder.isInvalidByte(c)) {
                     throw location.error("a document must be in UTF-8 (byte "
                             + TextDecoder.firstInvalidByte(Character.toString(c))
-                                    .orElseThrow()
-                            + " is not): save it in that encoding");
+                                    .orElseThrow() + " is invalid): save it in that encoding");
                 }
                 throw location.error(String.format(
                         Locale.ROOT,
-                        "a document must be plain text (was U+%04X): remove it, or write it"
-                                + " as \\u%04x in double"
-                                + " quotes",
+                        "a document must be plain text, but contains the character U+%04X: remove it, or"
+                                + " write it as \\u%04x in double quotes",
                         c,
                         c));
             }
@@ -65,7 +63,7 @@ final class DocumentText {
         return true;
     }
 
-    private static boolean isText(String text, int index) {
+    private static boolean isAllowedChar(String text, int index) {
         char c = text.charAt(index);
         if (Character.isSurrogate(c)) {
             return isInSurrogatePair(text, index);

@@ -11,17 +11,17 @@ import java.util.Optional;
 final class GivenRingFormat extends PlacementFormat<RingRule> {
 
     private final RingRule rule;
-    private final PointField points;
+    private final PointField pointField;
 
-    GivenRingFormat(RingRule rule, PointField points) {
+    GivenRingFormat(RingRule rule, PointField pointField) {
         super(rule.type(), RingRule.class, List.of("type", "maxPoints"));
         this.rule = rule;
-        this.points = points;
+        this.pointField = pointField;
     }
 
     @Override
     Optional<PointField> pointField() {
-        return Optional.of(points);
+        return Optional.of(pointField);
     }
 
     @Override

@@ -14,7 +14,10 @@ import tools.jackson.core.json.JsonReadFeature;
 /** A token stream over a JSON document. */
 final class JsonTokens implements Tokens {
 
-    /** Relaxes Jackson's limits so that our own stricter limits apply first; their errors name the offending field. */
+    /**
+     * Relaxes Jackson's limits so that Clockwise's stricter limits apply first. Unlike Jackson's errors, Clockwise's
+     * errors name the offending field.
+     */
     private static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
             .maxNumberLength(TopologyDocument.MAX_BYTES)
             .maxStringLength(TopologyDocument.MAX_BYTES)
@@ -41,19 +44,19 @@ final class JsonTokens implements Tokens {
 
     private static final Pattern COMMENT_ERROR = Pattern.compile("Unexpected character \\('[/#]'");
 
-    private final String document;
+    private final String documentName;
     private final JsonParser parser;
     private final DocumentKind kind;
 
-    JsonTokens(String text, String document, DocumentKind kind) {
-        this.document = document;
+    JsonTokens(String text, String documentName, DocumentKind kind) {
+        this.documentName = documentName;
         this.kind = kind;
         this.parser = (kind == DocumentKind.FOREIGN ? LENIENT_FACTORY : FACTORY)
                 .createParser(ObjectReadContext.empty(), text);
     }
 
     /** Returns whether the text starts with a C-style comment, which suggests that the document is meant to be JSON. */
-    static boolean beginsWithComment(String text) {
+    static boolean startsWithComment(String text) {
         return LEADING_COMMENT.matcher(text).lookingAt();
     }
 
@@ -61,7 +64,7 @@ final class JsonTokens implements Tokens {
     public Token next() {
         try {
             JsonToken token = parser.nextToken();
-            return token == null ? Token.of(Token.Kind.END, toLocation(parser.currentLocation())) : token(token);
+            return token == null ? Token.of(Token.Kind.END, toLocation(parser.currentLocation())) : toToken(token);
         } catch (JacksonException e) {
             if (kind != DocumentKind.FOREIGN
                     && COMMENT_ERROR.matcher(e.getOriginalMessage()).lookingAt()) {
@@ -77,7 +80,7 @@ final class JsonTokens implements Tokens {
         }
     }
 
-    private Token token(JsonToken token) {
+    private Token toToken(JsonToken token) {
         Place location = toLocation(parser.currentTokenLocation());
         return switch (token) {
             case START_OBJECT -> Token.of(Token.Kind.MAPPING, location);
@@ -90,6 +93,6 @@ final class JsonTokens implements Tokens {
     }
 
     private Place toLocation(TokenStreamLocation location) {
-        return new Place(document, Math.max(1, location.getLineNr()), Math.max(1, location.getColumnNr()));
+        return new Place(documentName, Math.max(1, location.getLineNr()), Math.max(1, location.getColumnNr()));
     }
 }

@@ -13,8 +13,8 @@ final class MaglevFormat extends PlacementFormat<MaglevRule> {
     @Override
     MaglevRule read(OptionReader options) {
         PositionHash hash = options.positionHash();
-        int table = options.integer("table", 2, MaglevRule.MAX_TABLE, MaglevRule.DEFAULT_TABLE);
-        return options.wrapErrors("table", () -> new MaglevRule(hash, table));
+        int tableSize = options.integer("table", 2, MaglevRule.MAX_TABLE, MaglevRule.DEFAULT_TABLE);
+        return options.wrapErrors("table", () -> new MaglevRule(hash, tableSize));
     }
 
     @Override

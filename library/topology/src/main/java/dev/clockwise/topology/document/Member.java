@@ -25,7 +25,9 @@ public record Member(String id, String incarnation, State state, long since, Mis
         OUT_OF_SYNC,
         /** The node receives all new writes while a resync copies the older data. */
         JOINING,
-        /** The resync is complete. Writes pause briefly for keys whose primary this node is about to become. */
+        /**
+         * The resync is complete. Writes pause briefly for the keys that are about to have this node as their primary.
+         */
         PROMOTING;
 
         /** Returns the name used in topology documents. */
@@ -36,7 +38,7 @@ public record Member(String id, String incarnation, State state, long since, Mis
 
     /** The data that a node is missing. */
     public enum Missing {
-        /** The node is in sync. */
+        /** No data is missing, because the node is in sync. */
         NOTHING,
         /**
          * Only the keys listed in the hints. Hints are the records that primaries keep of the writes that the node
@@ -45,7 +47,7 @@ public record Member(String id, String incarnation, State state, long since, Mis
         HINTED,
         /** The node has stale data, and any key may have changed. */
         UNKNOWN,
-        /** The node came back empty. */
+        /** All data is missing, because the node came back empty. */
         ALL;
 
         /** Returns the name used in topology documents. */
@@ -61,8 +63,8 @@ public record Member(String id, String incarnation, State state, long since, Mis
                     + Formatting.quoted(incarnation) + "): keep the value that Clockwise wrote");
         }
         if ((state == State.IN_SYNC) != (missing == Missing.NOTHING)) {
-            throw new IllegalArgumentException("state " + state.word() + " is inconsistent with missing: "
-                    + missing.word() + ": keep the values that Clockwise wrote");
+            throw new IllegalArgumentException("\"state: " + state.word() + "\" is inconsistent with \"missing: "
+                    + missing.word() + "\": keep the values that Clockwise wrote");
         }
     }
 

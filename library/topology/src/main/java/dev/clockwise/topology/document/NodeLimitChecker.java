@@ -33,8 +33,8 @@ final class NodeLimitChecker {
     }
 
     /**
-     * Returns whether the whole mapping was read. Counting stops at any structure that {@link TopologyReader} will
-     * reject.
+     * Counts the nodes and points in the current mapping, and returns whether its end was reached. Counting stops early
+     * at a malformed or too deeply nested value, which {@link TopologyReader} will reject.
      */
     private boolean countFields(boolean isTopLevel) {
         Token name = tokens.next();

@@ -152,7 +152,7 @@ final class OptionReader {
         return isLittleEndian ? cut.littleEndian() : cut;
     }
 
-    /** Reads the {@code space} option, defaulting to 2^64. */
+    /** Reads the {@code space} option (the size of the hash space), defaulting to 2^64. */
     Space space() {
         Value value = options.find("space");
         if (value == null) {

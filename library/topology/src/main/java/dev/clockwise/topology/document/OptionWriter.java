@@ -93,7 +93,7 @@ final class OptionWriter {
         options.mapping(name, fields);
     }
 
-    /** Writes the space unless it is the default, 2^64. */
+    /** Writes the size of the hash space unless it is the default, 2^64. */
     void space(Space space) {
         if (space.equals(Space.BITS_64)) {
             return;

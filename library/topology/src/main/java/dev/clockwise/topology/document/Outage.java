@@ -36,7 +36,9 @@ public record Outage(long since, List<Member> members) {
         return !entry.isInSync() && entry.since() == since;
     }
 
-    /** Returns whether a member, in its current state, is a last holder that has kept its data. */
+    /**
+     * Returns whether a member is a last holder whose incarnation is unchanged, which means that it still has its data.
+     */
     public boolean hasCompleteCopy(Member current) {
         return member(current.id())
                 .filter(entry -> isLastHolder(entry) && entry.incarnation().equals(current.incarnation()))

@@ -36,34 +36,35 @@ record ParsedNode(
         for (String name : node.attributes().keySet()) {
             if (!rule.attributes().contains(name)) {
                 throw fields.placeOf(name)
-                        .error(describe() + " must not have " + name + ", which a placement of " + placement.typeField()
-                                + " " + placement.type() + " does not use (has "
-                                + Formatting.quoted(String.valueOf(node.attribute(name))) + "): remove it");
+                        .error(describe() + " has the field \"" + name + "\" (set to "
+                                + Formatting.quoted(String.valueOf(node.attribute(name))) + "), which a placement of "
+                                + placement.typeField() + " " + placement.type() + " does not use: remove it");
             }
         }
     }
 
-    /** Rejects explicit points. Called if the placement generates its own. */
+    /** Rejects explicit points. Called if the placement does not use them. */
     void requireNoPoints() {
         if (pointField != null) {
-            throw pointsLocation.error(
-                    describe() + " must not have " + pointField.name() + ", because this placement generates them (has "
-                            + node.points().size() + "): remove them, or use " + pointField.placementDescription());
+            throw pointsLocation.error(describe() + " lists " + pointField.name() + " ("
+                    + node.points().size() + " in total), but this placement does not use them: remove them, or use "
+                    + pointField.placementDescription());
         }
     }
 
-    /** Rejects points that are in the wrong field or outside the space, and active nodes that lack required points. */
+    /**
+     * Rejects points that are in the wrong field or outside the hash space, and active nodes that lack required points.
+     */
     void requirePoints(PointField expectedField, Space space) {
         if (pointField != null && !pointField.equals(expectedField)) {
-            throw pointsLocation.error(
-                    describe() + " must not have " + pointField.name() + ", because this placement uses "
-                            + expectedField.name() + " (has " + node.points().size() + "): write them as "
-                            + expectedField.name() + ", or use " + pointField.placementDescription());
+            throw pointsLocation.error(describe() + " lists " + pointField.name() + " ("
+                    + node.points().size() + " in total), but this placement uses " + expectedField.name()
+                    + ": write them as " + expectedField.name() + ", or use " + pointField.placementDescription());
         }
         if (expectedField.isRequired() && node.isActive() && node.points().isEmpty()) {
             throw fields.place()
                     .error(describe() + " must have " + expectedField.name()
-                            + ", because this placement does not generate them (has none): add " + expectedField.name()
+                            + ", because this placement does not generate them: add " + expectedField.name()
                             + ", or set its weight to 0");
         }
         findPointOutside(node, space).ifPresent(point -> {
@@ -73,7 +74,7 @@ record ParsedNode(
         });
     }
 
-    /** Returns the node's largest point if it is outside the space. */
+    /** Returns the node's largest point if it is outside the hash space. */
     static Optional<Position> findPointOutside(Node node, Space space) {
         List<Position> positions = node.points();
         return positions.isEmpty() || space.contains(positions.get(positions.size() - 1))

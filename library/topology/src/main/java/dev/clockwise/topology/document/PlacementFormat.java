@@ -43,10 +43,12 @@ abstract class PlacementFormat<R extends PlacementRule> {
     /** Builds a rule from options whose names have already been validated. Absent options take their defaults. */
     abstract R read(OptionReader options);
 
-    /** Writes the rule's options, omitting those with default values. */
+    /** Writes the rule's options. Options with default values may be omitted. */
     abstract void write(R rule, OptionWriter options);
 
-    /** Returns the node field that lists explicit points, or empty if this type never has any. */
+    /**
+     * Returns the node field that lists explicit points, or empty if this placement type never uses explicit points.
+     */
     Optional<PointField> pointField() {
         return Optional.empty();
     }

@@ -38,7 +38,9 @@ final class PlacementFormats {
             .distinct()
             .toList();
 
-    /** All dialect-specific node attributes. Custom rings may use them too. */
+    /**
+     * The node attributes of all dialects (other systems' placement rules). Custom rings can use these attributes too.
+     */
     static final List<String> ATTRIBUTES = Dialects.all().stream()
             .flatMap(dialect -> dialect.attributes().stream())
             .map(Attribute::name)
@@ -65,7 +67,8 @@ final class PlacementFormats {
         }
         Value type = placement.require("a placement", "type");
         if (type instanceof Scalar scalar && DIALECTS.contains(scalar.text())) {
-            throw type.isNot("type of placement", "a native placement type", ": write dialect: " + scalar.text());
+            throw type.isNot(
+                    "type of placement", "a native placement type", ": write \"dialect: " + scalar.text() + "\"");
         }
         PlacementFormat<?> format = ALL.get(TYPES.indexOf(type.word("type of placement", TYPES)));
         return format.ruleClass() == JumpRule.class && placement.find("buckets") != null
@@ -107,9 +110,9 @@ final class PlacementFormats {
                 .filter(format ->
                         format.type().equals(rule.type()) && format.ruleClass().isInstance(rule))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "version " + TopologyReader.VERSION + " of the topology format does not support placement type "
-                                + rule.type() + ": choose another rule; nothing was written"));
+                .orElseThrow(() -> new IllegalArgumentException("version " + TopologyReader.FORMAT_VERSION
+                        + " of the topology format does not support placement type " + rule.type()
+                        + ": choose another rule; nothing was written"));
     }
 
     static MappingWriter write(PlacementRule rule, DocumentFormat format) {

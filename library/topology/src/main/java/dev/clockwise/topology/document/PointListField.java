@@ -15,7 +15,7 @@ import java.util.Set;
 record PointListField(String name, String placementDescription) implements PointField {
 
     static final PointListField POINTS =
-            new PointListField("points", "a placement of type range, or a custom-ring with points: given");
+            new PointListField("points", "a placement of type range, or a custom-ring with \"points: given\"");
 
     @Override
     public boolean isRequired() {

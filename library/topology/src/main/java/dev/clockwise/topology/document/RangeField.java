@@ -4,14 +4,15 @@ import dev.clockwise.Position;
 import java.util.List;
 
 /**
- * A node field that lists slot or bucket numbers as {@link Ranges}. A node may own none.
+ * A node field that lists slot or bucket numbers as {@link Ranges}. The field is optional, because a node need not own
+ * any slots or buckets.
  *
  * @param placementDescription describes the placement that uses this field, for error messages
  */
 record RangeField(String name, String placementDescription) implements PointField {
 
     static final RangeField SLOTS = new RangeField("slots", "a placement of type slot-table");
-    static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump with the option buckets");
+    static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump with the \"buckets\" option");
 
     /** Returns the size of the largest supported table. */
     @Override

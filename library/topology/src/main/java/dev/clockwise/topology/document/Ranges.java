@@ -49,8 +49,8 @@ record Ranges(List<Range> ranges) {
             Range range = parseRange(label, text.substring(start, comma < 0 ? text.length() : comma));
             count += range.count();
             if (count > maxCount) {
-                throw new IllegalArgumentException(label + " must have at most " + maxCount + " entries (was " + count
-                        + " up to " + range + "): list fewer");
+                throw new IllegalArgumentException(label + " must have at most " + maxCount + " entries, but " + range
+                        + " brings the total to " + count + ": list fewer");
             }
             ranges.add(range);
             start = comma < 0 ? text.length() : comma + 1;

@@ -76,7 +76,7 @@ public record Replication(
         return !outages.isEmpty() || mayHoldAllCopies(topology, notInSync());
     }
 
-    /** Returns whether some preference list may consist of these members only. */
+    /** Returns whether the given members might store every copy of some key. */
     public boolean mayHoldAllCopies(Topology topology, List<Member> subset) {
         return maxCopiesOn(topology, subset) > tolerated();
     }
@@ -102,7 +102,9 @@ public record Replication(
                 .count();
     }
 
-    /** Returns the outage that makes the keys of a preference list unavailable, if there is one. */
+    /**
+     * Returns the outage, if any, that makes the keys of a preference list (the nodes that store a key) unavailable.
+     */
     public Optional<Outage> outageOf(List<String> nodeIds) {
         long restoredAt = 0;
         for (Outage outage : outages) {
@@ -247,11 +249,11 @@ public record Replication(
     }
 
     /** Returns the section after a cutover published as {@code version}, or empty if the move disables replication. */
-    Optional<Replication> switchedTo(Topology after, long version) {
+    Optional<Replication> switchedTo(Topology target, long version) {
         List<Member> switched = next.stream()
                 .map(member -> new Member(member.id(), member.incarnation(), member.state(), version, member.missing()))
                 .toList();
-        return of(after, after.replicas(), switched).withoutMove();
+        return of(target, target.replicas(), switched).withoutMove();
     }
 
     private Replication mapMembers(UnaryOperator<Member> change) {
@@ -259,14 +261,15 @@ public record Replication(
     }
 
     /** Returns whether this section matches the current topology and the move's target topology. */
-    boolean describes(Topology topology, Optional<Topology> after) {
+    boolean describes(Topology topology, Optional<Topology> target) {
         return placement.equals(topology.placementFingerprint().toString())
-                && (replicas == 1 ? after.isPresent() : replicas == topology.replicas())
-                && areActiveIn(members, topology)
-                && after.map(nextTopology -> areActiveIn(next, nextTopology)).orElse(next.isEmpty());
+                && (replicas == 1 ? target.isPresent() : replicas == topology.replicas())
+                && matchesActiveNodes(members, topology)
+                && target.map(nextTopology -> matchesActiveNodes(next, nextTopology))
+                        .orElse(next.isEmpty());
     }
 
-    private static boolean areActiveIn(List<Member> members, Topology topology) {
+    private static boolean matchesActiveNodes(List<Member> members, Topology topology) {
         return members.stream()
                 .map(Member::id)
                 .toList()

@@ -53,14 +53,14 @@ public record Revision(
         if (version < 0) {
             throw new IllegalArgumentException("version must be 0 or more (was " + version + ")");
         }
-        requireField("next", state, state != State.PLAIN, next.isPresent());
+        checkFieldPresence("next", state, state != State.PLAIN, next.isPresent());
         held = held.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(held));
         if (state != State.COPYING) {
-            requireField("held", state, false, !held.isEmpty());
+            checkFieldPresence("held", state, false, !held.isEmpty());
         }
-        requireField("deadline", state, state == State.HOLDING || !held.isEmpty(), deadline.isPresent());
+        checkFieldPresence("deadline", state, state == State.HOLDING || !held.isEmpty(), deadline.isPresent());
         if (next.isPresent() && next.get().epoch() <= topology.epoch()) {
-            throw new IllegalArgumentException("the epoch of next must be above " + topology.epoch() + " (was "
+            throw new IllegalArgumentException("the epoch in \"next\" must be above " + topology.epoch() + " (was "
                     + next.get().epoch() + "): raise it");
         }
     }
@@ -76,10 +76,11 @@ public record Revision(
         this(version, topology, state, next, deadline, held, Optional.empty());
     }
 
-    private static void requireField(String field, State state, boolean required, boolean present) {
+    private static void checkFieldPresence(String field, State state, boolean required, boolean present) {
         if (required != present) {
-            throw new IllegalArgumentException("state " + state.word() + (required ? " must have " : " must not have ")
-                    + field + (required ? ": add it" : ": remove it") + ", or change the state");
+            throw new IllegalArgumentException(
+                    "\"state: " + state.word() + "\"" + (required ? " requires " : " does not allow ") + "the field \""
+                            + field + "\"" + (required ? ": add it" : ": remove it") + ", or change the state");
         }
     }
 

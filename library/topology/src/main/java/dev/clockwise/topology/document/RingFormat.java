@@ -3,7 +3,7 @@ package dev.clockwise.topology.document;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 
-/** Reads and writes the {@code ring} placement, Clockwise's native hash ring. */
+/** Reads and writes the {@code ring} placement, Clockwise's default hash ring. */
 final class RingFormat extends PlacementFormat<RingRule> {
 
     RingFormat() {

@@ -9,8 +9,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.scanner.Scanner;
 
 /**
- * Replaces characters that the parser rejects if they occur between tokens or in comments. Names and values are left
- * intact, and line and column numbers are preserved. JSON is scanned as YAML.
+ * Replaces tabs, no-break spaces and invalid bytes that would cause a parse error. Only characters between tokens or in
+ * comments are replaced, so names, values, and line and column numbers are preserved. JSON is scanned as YAML.
  */
 final class SeparatorNormalizer {
 
@@ -26,19 +26,19 @@ final class SeparatorNormalizer {
 
     private static BitSet separatingTabs(String text) {
         BitSet tabs = find(text, c -> c == '\t');
-        int line = 0;
-        for (int tab = tabs.nextSetBit(0); tab >= 0; tab = tabs.nextSetBit(line)) {
+        int searchFrom = 0;
+        for (int tab = tabs.nextSetBit(0); tab >= 0; tab = tabs.nextSetBit(searchFrom)) {
             int contentStart = text.lastIndexOf('\n', tab) + 1;
-            int start = contentStart;
+            int lineStart = contentStart;
             while (contentStart < text.length()
                     && (text.charAt(contentStart) == ' ' || text.charAt(contentStart) == '\t')) {
                 contentStart++;
             }
             if (contentStart < text.length() && "#\r\n".indexOf(text.charAt(contentStart)) < 0) {
-                tabs.clear(start, contentStart);
+                tabs.clear(lineStart, contentStart);
             }
-            int end = text.indexOf('\n', tab);
-            line = end < 0 ? text.length() : end;
+            int lineEnd = text.indexOf('\n', tab);
+            searchFrom = lineEnd < 0 ? text.length() : lineEnd;
         }
         return tabs;
     }

@@ -41,7 +41,7 @@ public final class SettingsDocument {
 
     private static Mapping readRoot(Tokens tokens, String kind) {
         ValueReader values = new ValueReader(tokens, MAX_DEPTH);
-        String remedy = ": start it with clockwise: " + TopologyReader.VERSION;
+        String remedy = ": start it with \"clockwise: " + TopologyReader.FORMAT_VERSION + "\"";
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
             throw root.location().error(kind + " must not be empty" + remedy);
@@ -51,7 +51,7 @@ public final class SettingsDocument {
             throw value.isNot(kind, "a mapping", remedy);
         }
         values.requireEnd();
-        TopologyReader.requireVersion(mapping.require(kind, "clockwise"));
+        TopologyReader.requireFormatVersion(mapping.require(kind, "clockwise"));
         return mapping;
     }
 }

@@ -25,13 +25,13 @@ final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
 
     @Override
     SlotTableRule read(OptionReader options) {
-        PositionHash cluster = PositionHash.REDIS_CLUSTER;
+        PositionHash clusterHash = PositionHash.REDIS_CLUSTER;
         int slots = options.integer("slots", 1, SlotTableRule.MAX_SLOTS, SlotTableRule.REDIS_CLUSTER.slots());
-        HashFunction function = options.hashFunction("hash", cluster.function());
+        HashFunction function = options.hashFunction("hash", clusterHash.function());
         DigestCut cut = options.cut("cut", function);
         boolean useClusterTag = !options.has("hash") && !options.has("tag");
         PositionHash keyHash = options.withTagPrefixes(PositionHash.of(function, cut, Space.modulus(slots)))
-                .withTag(useClusterTag ? cluster.tag() : options.tag());
+                .withTag(useClusterTag ? clusterHash.tag() : options.tag());
         return options.wrapErrors("slots", () -> new SlotTableRule(keyHash));
     }
 

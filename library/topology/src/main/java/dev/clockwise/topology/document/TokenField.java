@@ -54,14 +54,15 @@ record TokenField(String name, String placementDescription) implements PointFiel
             }
         }
         int bytes = (int) (end * 3L / 4);
-        int expected = (int) ((bytes * 4L + 2) / 3);
-        if (bytes % Long.BYTES != 0 || expected != end) {
-            throw new IllegalArgumentException(label + " must be 8 bytes each (was " + end
-                    + " characters of base64, for " + bytes + " bytes): write each position in 8 bytes, big-endian");
+        int expectedLength = (int) ((bytes * 4L + 2) / 3);
+        if (bytes % Long.BYTES != 0 || expectedLength != end) {
+            throw new IllegalArgumentException(
+                    label + " must be a sequence of 8-byte values, but the " + end + " base64 characters (" + bytes
+                            + " bytes) end in a partial value: write each position in 8 bytes, big-endian");
         }
         if (end != text.length() && text.length() % 4 != 0) {
             throw new IllegalArgumentException(
-                    label + " must be padded by = to a multiple of 4 characters, or not at all" + " (was "
+                    label + " must be unpadded, or padded with \"=\" to a multiple of 4 characters (was "
                             + text.length() + " characters): remove the padding");
         }
         if (bytes / Long.BYTES > MAX_POINTS) {

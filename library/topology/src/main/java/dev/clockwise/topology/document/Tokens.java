@@ -30,7 +30,7 @@ interface Tokens {
 
     private static Tokens of(String document, String name, DocumentKind kind) {
         DocumentFormat format =
-                JsonTokens.beginsWithComment(document) ? DocumentFormat.JSON : DocumentFormat.of(document);
+                JsonTokens.startsWithComment(document) ? DocumentFormat.JSON : DocumentFormat.of(document);
         String text = format == DocumentFormat.YAML ? SeparatorNormalizer.withoutInvalidBytes(document) : document;
         DocumentText.requireText(text, name);
         return of(text, name, kind, format);

@@ -89,7 +89,7 @@ public final class TopologyDocument {
     }
 
     /**
-     * Serializes a topology with one node per line, sorted by id. Fields with default values are omitted.
+     * Serializes a topology with one node per line, sorted by id. Most fields with default values are omitted.
      *
      * @throws IllegalArgumentException if the result could not be read back, because the format does not support the
      *     rule or the rule cannot place the nodes
@@ -104,8 +104,8 @@ public final class TopologyDocument {
     }
 
     /**
-     * Returns a rule's options in document syntax, such as {@code points: 320}. The type, the dialect and options with
-     * default values are omitted.
+     * Returns a rule's options in document syntax, such as {@code points: 320}. The type, the dialect and most options
+     * with default values are omitted.
      *
      * @throws IllegalArgumentException if the format does not support the rule
      */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class TopologyReader {
 
     /** The supported format version. */
-    static final int VERSION = 1;
+    static final int FORMAT_VERSION = 1;
 
     private static final String DESCRIPTION = "a topology document";
     static final List<String> FIELDS = List.of(
@@ -72,10 +72,12 @@ final class TopologyReader {
     Revision read() {
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
-            throw root.location().error(DESCRIPTION + " must not be empty: start it with clockwise: " + VERSION);
+            throw root.location()
+                    .error(DESCRIPTION + " must not be empty: start it with \"clockwise: " + FORMAT_VERSION + "\"");
         }
         if (root.kind() != Token.Kind.MAPPING) {
-            throw values.read(root).isNot(DESCRIPTION, "a mapping", ": start it with clockwise: " + VERSION);
+            throw values.read(root)
+                    .isNot(DESCRIPTION, "a mapping", ": start it with \"clockwise: " + FORMAT_VERSION + "\"");
         }
         readFields(root, DESCRIPTION, FIELDS, List.of("clockwise", "nodes"));
         values.requireEnd();
@@ -132,13 +134,13 @@ final class TopologyReader {
 
     private static List<Long> parseDigests(Value value) {
         return value.sequence("held").items().stream()
-                .map(item -> item.integer("a digest in held", 0, 0xffff_ffffL))
+                .map(item -> item.integer("a key digest in \"held\"", 0, 0xffff_ffffL))
                 .toList();
     }
 
     private void readField(Token name) {
         switch (name.text()) {
-            case "clockwise" -> requireVersion(values.read());
+            case "clockwise" -> requireFormatVersion(values.read());
             case "version" -> version = values.read().integer("version", 0, Long.MAX_VALUE);
             case "state" -> state = parseState(values.read());
             case "next" -> nextTopology = Optional.of(new TopologyReader(values).readNextTopology());
@@ -158,12 +160,12 @@ final class TopologyReader {
     }
 
     /** Rejects unsupported format versions. */
-    static void requireVersion(Value value) {
-        String expected = VERSION + ", the supported format version";
+    static void requireFormatVersion(Value value) {
+        String expected = FORMAT_VERSION + ", the supported format version";
         String text = value instanceof Scalar scalar ? scalar.text() : "";
-        if (UnquotedText.isInteger(text) && !text.equals(Integer.toString(VERSION))) {
+        if (UnquotedText.isInteger(text) && !text.equals(Integer.toString(FORMAT_VERSION))) {
             throw value.isNot(
-                    "clockwise", expected, ": upgrade Clockwise, or write the document in version " + VERSION);
+                    "clockwise", expected, ": upgrade Clockwise, or write the document in version " + FORMAT_VERSION);
         }
         if (!UnquotedText.isInteger(text) || ((Scalar) value).quoted()) {
             throw value.isNot("clockwise", expected, ": write it in digits, without quotes");
@@ -216,7 +218,10 @@ final class TopologyReader {
         return topology;
     }
 
-    /** Rejects a topology that the rule cannot place or, for a dialect, that the original system would not accept. */
+    /**
+     * Rejects a topology that the rule cannot place. If the rule is a dialect (another system's placement rule), also
+     * rejects a topology that the other system would not accept.
+     */
     private void validate(Topology topology) {
         rule.check(topology);
         if (rule instanceof DialectRule dialect) {

@@ -24,7 +24,7 @@ final class TopologyWriter {
     }
 
     String write(Revision revision) {
-        MappingWriter header = new MappingWriter(format).number("clockwise", TopologyReader.VERSION);
+        MappingWriter header = new MappingWriter(format).number("clockwise", TopologyReader.FORMAT_VERSION);
         if (revision.version() != revision.topology().epoch()) {
             header.number("version", revision.version());
         }
@@ -87,8 +87,8 @@ final class TopologyWriter {
         }
         topology.rule()
                 .spaceOfGivenPoints()
-                .ifPresentOrElse(space -> requirePoints(topology, space), () -> requireNoPoints(topology));
-        requireAttributes(topology);
+                .ifPresentOrElse(space -> requirePointsWithinLimits(topology, space), () -> requireNoPoints(topology));
+        requireKnownAttributes(topology);
         requireRoundTrip(topology.rule());
         topology.rule().check(topology);
         if (topology.rule() instanceof DialectRule dialect) {
@@ -100,7 +100,7 @@ final class TopologyWriter {
     private static void requireRoundTrip(PlacementRule rule) {
         if (!rule.equals(readBack(rule))) {
             throw new IllegalArgumentException(
-                    "version " + TopologyReader.VERSION + " of the topology format cannot express " + rule
+                    "version " + TopologyReader.FORMAT_VERSION + " of the topology format cannot express " + rule
                             + ": use a dialect, or choose another rule; nothing was written");
         }
     }
@@ -116,13 +116,13 @@ final class TopologyWriter {
         }
     }
 
-    private static void requireAttributes(Topology topology) {
+    private static void requireKnownAttributes(Topology topology) {
         PlacementFormat<?> placement = PlacementFormats.of(topology.rule());
         for (Node node : topology.nodes()) {
             for (String name : node.attributes().keySet()) {
                 if (!topology.rule().attributes().contains(name)) {
-                    throw new IllegalArgumentException("node " + Formatting.quoted(node.id()) + " must not have " + name
-                            + ", which a placement of " + placement.typeField() + " " + placement.type()
+                    throw new IllegalArgumentException("node " + Formatting.quoted(node.id()) + " has the attribute \""
+                            + name + "\", which a placement of " + placement.typeField() + " " + placement.type()
                             + " does not use: remove the attribute; nothing was written");
                 }
             }
@@ -140,7 +140,7 @@ final class TopologyWriter {
                 });
     }
 
-    private static void requirePoints(Topology topology, Space space) {
+    private static void requirePointsWithinLimits(Topology topology, Space space) {
         PointField field = PlacementFormats.of(topology.rule()).pointField().orElseThrow();
         long total = 0;
         for (Node node : topology.nodes()) {

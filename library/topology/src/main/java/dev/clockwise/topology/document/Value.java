@@ -101,7 +101,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
         public Value require(String owner, String name) {
             Value value = find(name);
             if (value == null) {
-                throw place.error(owner + " must have the field " + name + " (it is missing): add it");
+                throw place.error(owner + " must have the field \"" + name + "\": add it");
             }
             return value;
         }
@@ -185,9 +185,9 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
 
     /** Returns this value as an integer in the given inclusive range. */
     default long integer(Object label, long min, long max) {
-        String limit = "an integer from " + min + " to " + max;
+        String expected = "an integer from " + min + " to " + max;
         if (!(this instanceof Scalar scalar) || scalar.quoted() || !UnquotedText.isInteger(scalar.text())) {
-            throw isNot(label, limit, ": write it in digits, without quotes");
+            throw isNot(label, expected, ": write it in digits, without quotes");
         }
         String digits = scalar.text();
         if (digits.length() <= 20) {
@@ -200,7 +200,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
                 // The value overflows a long, so it is out of range.
             }
         }
-        throw isNot(label, limit, ": choose one in that range");
+        throw isNot(label, expected, ": choose one in that range");
     }
 
     /** Returns this value as a string that must be one of {@code known}. */

@@ -83,7 +83,7 @@ final class ValueReader {
         }
         if (name.kind() != Token.Kind.SCALAR) {
             throw name.location()
-                    .error("the name of a field must be text (was " + name.kind() + "): write name: value");
+                    .error("the name of a field must be text (was " + name.kind() + "): use the form \"name: value\"");
         }
         if (!allowMergeKeys && name.text().equals("<<")) {
             throw name.location().error("merge keys are not allowed (was <<): write the fields out");

@@ -31,17 +31,17 @@ final class YamlTokens implements Tokens {
 
     private static final String NOT_SHOWN = "not shown";
 
-    private final String document;
+    private final String documentName;
     private final ParserImpl parser;
     private final DocumentKind kind;
     private final YamlAnchors anchors = new YamlAnchors();
     private boolean inDocument;
     private Place lastLocation;
 
-    YamlTokens(String text, String document, DocumentKind kind) {
-        this.document = document;
+    YamlTokens(String text, String documentName, DocumentKind kind) {
+        this.documentName = documentName;
         this.kind = kind;
-        this.lastLocation = new Place(document, 1, 1);
+        this.lastLocation = new Place(documentName, 1, 1);
         this.parser = new ParserImpl(settings(text), scanner(text));
     }
 
@@ -175,7 +175,7 @@ final class YamlTokens implements Tokens {
     }
 
     private Place toLocation(Optional<Mark> mark) {
-        return mark.map(m -> new Place(document, m.getLine() + 1, m.getColumn() + 1))
+        return mark.map(m -> new Place(documentName, m.getLine() + 1, m.getColumn() + 1))
                 .orElse(lastLocation);
     }
 }

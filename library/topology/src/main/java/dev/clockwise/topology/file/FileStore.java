@@ -39,13 +39,15 @@ public final class FileStore implements Store {
     private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(20);
 
     private final Path file;
-    private final Duration interval;
+    private final Duration pollInterval;
     private final Duration timeout;
-    private final SchedulerThread ownThread = new SchedulerThread("clockwise-file");
+    private final SchedulerThread defaultScheduler = new SchedulerThread("clockwise-file");
     private final Scheduler scheduler;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** The stamp from the latest poll, or null until the file is watched. */
+    /**
+     * The file's stamp (modification time, size and identity) at the latest poll, or null until the file is watched.
+     */
     private volatile @Nullable FileStamp lastPolled;
     /** The latest stamp at which the file was known to be completely written. */
     private volatile @Nullable FileStamp lastStable;
@@ -62,22 +64,22 @@ public final class FileStore implements Store {
     /**
      * Creates a store that reports changes within two poll intervals.
      *
-     * @param interval the poll interval; at least 10 milliseconds, so that it exceeds the file system's timestamp
+     * @param pollInterval the poll interval; at least 10 milliseconds, so that it exceeds the file system's timestamp
      *     resolution
      * @param scheduler runs the polls, or null to use a dedicated daemon thread
      */
-    public FileStore(Path file, Duration interval, @Nullable Scheduler scheduler) {
-        this(file, interval, scheduler, DEFAULT_TIMEOUT);
+    public FileStore(Path file, Duration pollInterval, @Nullable Scheduler scheduler) {
+        this(file, pollInterval, scheduler, DEFAULT_TIMEOUT);
     }
 
-    FileStore(Path file, Duration interval, @Nullable Scheduler scheduler, Duration timeout) {
-        if (interval.compareTo(Duration.ofMillis(10)) < 0) {
-            throw new IllegalArgumentException("interval must be 10 ms or more (was " + interval + ")");
+    FileStore(Path file, Duration pollInterval, @Nullable Scheduler scheduler, Duration timeout) {
+        if (pollInterval.compareTo(Duration.ofMillis(10)) < 0) {
+            throw new IllegalArgumentException("interval must be 10 ms or more (was " + pollInterval + ")");
         }
         this.file = file;
-        this.interval = interval;
+        this.pollInterval = pollInterval;
         this.timeout = timeout;
-        this.scheduler = scheduler == null ? ownThread : scheduler;
+        this.scheduler = scheduler == null ? defaultScheduler : scheduler;
     }
 
     @Override
@@ -120,8 +122,8 @@ public final class FileStore implements Store {
             }
             if (previous != null && !stamp.equals(lastStable) && !stamp.isMarkedComplete()) {
                 pause(
-                        interval.compareTo(DEFAULT_POLL_INTERVAL) < 0
-                                ? interval
+                        pollInterval.compareTo(DEFAULT_POLL_INTERVAL) < 0
+                                ? pollInterval
                                 : DEFAULT_POLL_INTERVAL); // another process may still be writing
             }
             byte[] bytes = readBytes(file);
@@ -146,7 +148,7 @@ public final class FileStore implements Store {
     public void watch(Watcher watcher) {
         activeWatcher = watcher;
         lastPolled = FileStamp.of(file);
-        scheduler.after(interval, () -> poll(watcher, null));
+        scheduler.after(pollInterval, () -> poll(watcher, null));
     }
 
     private void poll(Watcher watcher, @Nullable FileStamp reported) {
@@ -156,7 +158,7 @@ public final class FileStore implements Store {
         FileStamp stamp = FileStamp.of(file);
         boolean isStable = stamp.equals(lastPolled) || stamp.isMarkedComplete();
         lastPolled = stamp;
-        scheduler.after(interval, () -> poll(watcher, isStable ? stamp : null));
+        scheduler.after(pollInterval, () -> poll(watcher, isStable ? stamp : null));
         if (isStable && !stamp.equals(reported)) {
             lastStable = stamp;
             watcher.onChange();
@@ -311,7 +313,7 @@ public final class FileStore implements Store {
     }
 
     private StoreException historyReadError(IOException problem) {
-        return new StoreException(name(), "its history cannot be read: " + DocumentFile.reason(problem), problem);
+        return new StoreException(name(), "cannot read the history: " + DocumentFile.reason(problem), problem);
     }
 
     /** Returns the real path of the file, which need not exist. */
@@ -332,17 +334,18 @@ public final class FileStore implements Store {
     private void pause(Duration time) {
         try {
             if (closing.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new StoreException(name(), "was closed while waiting; nothing was changed");
+                throw new StoreException(
+                        name(), "the store was closed while waiting for the file; nothing was changed");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(name(), "was interrupted while waiting; nothing was changed", e);
+            throw new StoreException(name(), "interrupted while waiting for the file; nothing was changed", e);
         }
     }
 
     @Override
     public void close() {
         closing.countDown();
-        ownThread.close();
+        defaultScheduler.close();
     }
 }

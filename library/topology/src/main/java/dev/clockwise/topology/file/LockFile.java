@@ -75,7 +75,7 @@ final class LockFile implements AutoCloseable {
     /** Opens the lock file. A new one gets the target's permissions, so anyone who can write the target can lock it. */
     private static FileChannel open(Path path, Path target) throws IOException {
         if (Files.isSymbolicLink(path)) {
-            throw new IOException("its lock file " + path + " is a symbolic link");
+            throw new IOException("the lock file " + path + " is a symbolic link");
         }
         boolean isNew = !path.toFile().exists();
         FileChannel channel =

@@ -56,8 +56,8 @@ public final class ExplanationJson {
     /** Writes the part of the key selected by a hash tag or tag prefix, or null if the whole key was hashed. */
     private static void writeHashedPart(Json json, PositionHash hash, byte[] key) {
         HashedPart part = hash.hashedPart(key, 0, key.length);
-        int prefix = hash.tagPrefixLength(key, 0, key.length);
-        if (prefix == 0 && part.length() == key.length) {
+        int prefixLength = hash.tagPrefixLength(key, 0, key.length);
+        if (prefixLength == 0 && part.length() == key.length) {
             json.nullField("hashedPart");
             return;
         }
@@ -66,7 +66,7 @@ public final class ExplanationJson {
                 () -> json.key(key, part.offset(), part.length())
                         .number("offset", part.offset())
                         .number("bytes", part.length())
-                        .text("tag", prefix > 0 ? "prefix" : String.valueOf(hash.tag())));
+                        .text("tag", prefixLength > 0 ? "prefix" : String.valueOf(hash.tag())));
     }
 
     private static void writeStep(Json json, Space space, Explanation.Step step) {

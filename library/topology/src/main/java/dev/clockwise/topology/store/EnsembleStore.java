@@ -71,7 +71,7 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
 
     @Override
     public String name() {
-        return address.displayName();
+        return address.shown();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class EtcdGateway {
     EtcdGateway(StoreAddress address) {
         if (address.tls() && address.members().stream().anyMatch(host -> host.contains("_"))) {
             throw new StoreException(
-                    address.displayName(),
+                    address.shown(),
                     "Java's HTTPS client does not accept an underscore in a host name: use another name"
                             + " for the host, or its IP address");
         }
@@ -150,13 +150,13 @@ final class EtcdGateway {
             token = null;
         } else if (message.contains("too large") || message.contains("larger than max")) {
             throw new StoreException(
-                    address.displayName(),
+                    address.shown(),
                     "the change is too large: with its history entry it exceeds etcd's"
                             + " --max-request-bytes (usually 1.5 MiB): raise that, or use a file; nothing was changed");
         } else if (NON_RETRYABLE_CODES.contains(parsed.number("code"))
                 || LOGIN_NEEDED.matcher(message).find()) {
             throw new StoreException(
-                    address.displayName(),
+                    address.shown(),
                     "etcd rejected the request (" + message
                             + "): check the user, the password, the permissions and etcd's alarms");
         }

@@ -14,9 +14,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Store} that keeps the document under an etcd key and its history entries under child keys. The stamp is the
- * key's {@code mod_revision}. A watch always starts at the current revision and is followed by a read, so compaction
- * cannot cause a missed change.
+ * A {@link Store} that keeps the document under an etcd key and its history entries under child keys. The key's
+ * {@code mod_revision} serves as the stamp that identifies each write. A watch always starts at the current revision
+ * and is followed by a read, so compaction cannot cause a missed change.
  */
 public final class EtcdStore extends EnsembleStore {
 
@@ -25,7 +25,10 @@ public final class EtcdStore extends EnsembleStore {
     private final EtcdGateway gateway;
     private volatile @Nullable WatchStream watchStream;
 
-    /** The stamp seen by the previous check. A watch that has not delivered it by the next check is considered dead. */
+    /**
+     * The document's {@code mod_revision} at the previous watch check. A watch that has not reached this revision by
+     * the next check is considered dead.
+     */
     private long lastCheckedStamp;
 
     private EtcdStore(StoreAddress address) {
@@ -107,12 +110,15 @@ public final class EtcdStore extends EnsembleStore {
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         long stamp = gateway.call("kv/range", "{\"keys_only\":true," + key(address.path()) + "}")
                 .number("mod_revision");
-        WatchStream old = watchStream;
-        if (old == null || old.member != gateway.currentMember() || old.lastRevision < lastCheckedStamp) {
+        WatchStream previous = watchStream;
+        if (previous == null
+                || previous.memberIndex != gateway.currentMember()
+                || previous.lastRevision < lastCheckedStamp) {
             disconnect();
-            WatchStream fresh = new WatchStream(watcher, gateway.currentMember());
-            fresh.connection = gateway.stream("watch", "{\"create_request\":{" + key(address.path()) + "}}", fresh);
-            watchStream = fresh;
+            WatchStream replacement = new WatchStream(watcher, gateway.currentMember());
+            replacement.connection =
+                    gateway.stream("watch", "{\"create_request\":{" + key(address.path()) + "}}", replacement);
+            watchStream = replacement;
         }
         lastCheckedStamp = stamp;
         return stamp;
@@ -132,15 +138,15 @@ public final class EtcdStore extends EnsembleStore {
         private static final long NOT_RUNNING = -1;
 
         private final Watcher watcher;
-        private final int member;
+        private final int memberIndex;
         private @Nullable Future<?> connection;
 
         /** The etcd revision in the most recent line. */
         private volatile long lastRevision = NOT_RUNNING;
 
-        WatchStream(Watcher watcher, int member) {
+        WatchStream(Watcher watcher, int memberIndex) {
             this.watcher = watcher;
-            this.member = member;
+            this.memberIndex = memberIndex;
         }
 
         @Override

@@ -106,7 +106,8 @@ public interface Store extends AutoCloseable {
     void watch(Watcher watcher);
 
     /**
-     * Hints that clients may soon be blocked until the next change. While enabled, a polling store polls more often.
+     * Enables or disables fast change detection, which is used during a move because clients may be blocked until the
+     * next change. While it is enabled, a polling store polls more often.
      */
     default void hurry(boolean enabled) {}
 

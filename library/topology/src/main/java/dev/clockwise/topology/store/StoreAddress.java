@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parsed store URI of the form {@code SCHEME://USER:PASSWORD@HOST:PORT,HOST:PORT/PATH?OPTION=VALUE}. Immutable.
  *
- * @param displayName the URI without credentials or options
+ * @param shown the URI without credentials or options
  * @param members the servers, each as {@code HOST:PORT}
  * @param user the user name, or empty if there is none
  * @param ca a PEM file of trusted certificates, or null for the JDK's defaults
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public record StoreAddress(
-        String displayName,
+        String shown,
         List<String> members,
         String path,
         String user,
@@ -52,7 +52,7 @@ public record StoreAddress(
         @Nullable Path identity) {
 
     private static final String MEMBER = "(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
-    private static final Pattern NAME =
+    private static final Pattern URI_PATTERN =
             Pattern.compile("(?<scheme>[A-Za-z-]+://)(?:(?<user>[^:@/?]*)(?::(?<password>.*))?@)?"
                     + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
                     + "(?<path>(?:/\\w[\\w.-]*)*)(?:\\?(?<options>[^@]*))?");
@@ -60,7 +60,7 @@ public record StoreAddress(
 
     /** Parses a store URI. Error messages never include parts that may be secret. */
     static StoreAddress parse(String name, int defaultPort) {
-        Matcher parts = NAME.matcher(name);
+        Matcher parts = URI_PATTERN.matcher(name);
         if (!parts.matches() || parts.group("path").isEmpty() || "".equals(parts.group("user"))) {
             String scheme = name.substring(0, name.indexOf(':')) + "://";
             throw new StoreException(
@@ -71,7 +71,7 @@ public record StoreAddress(
         StoreAddress address = of(parts, defaultPort);
         if (address.user.isEmpty() != address.password.isEmpty()) {
             throw new StoreException(
-                    address.displayName,
+                    address.shown,
                     "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
         }
         return address;
@@ -79,7 +79,7 @@ public record StoreAddress(
 
     /** Parses a Redis URI, in which the path and user are optional. Returns empty if the syntax does not match. */
     public static Optional<StoreAddress> parseRedis(String name, int defaultPort) {
-        Matcher parts = NAME.matcher(name);
+        Matcher parts = URI_PATTERN.matcher(name);
         return parts.matches() ? Optional.of(of(parts, defaultPort)) : Optional.empty();
     }
 
@@ -171,7 +171,7 @@ public record StoreAddress(
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             KeyStore trusted = ca == null ? null : PemReader.loadTrustStore(ca.toFile());
             if (trusted != null && trusted.size() == 0) {
-                throw new StoreException(displayName, ca + " contains no certificate: specify a PEM file");
+                throw new StoreException(shown, ca + " contains no certificate: specify a PEM file");
             }
             trust.init(trusted);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -185,7 +185,7 @@ public record StoreAddress(
             return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new StoreException(
-                    displayName,
+                    shown,
                     "the TLS files cannot be used (" + e.getMessage()
                             + "): use PEM files, with both the certificate and its PKCS #8 key in the identity file",
                     e);
@@ -194,6 +194,6 @@ public record StoreAddress(
 
     @Override
     public String toString() {
-        return displayName;
+        return shown;
     }
 }

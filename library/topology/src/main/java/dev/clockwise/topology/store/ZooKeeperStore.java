@@ -28,8 +28,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Store} that keeps the document in a znode and its history entries in child znodes. The stamp is the zxid of
- * the znode's last write.
+ * A {@link Store} that keeps the document in a znode and its history entries in child znodes. The zxid of the znode's
+ * last write serves as the stamp for compare-and-set.
  *
  * <p>Curator maintains the session. No other class references Curator, so it is loaded only for {@code zk://}
  * addresses.
@@ -53,7 +53,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     private final CuratorFramework curator;
     private final int maxWriteBytes;
-    private long watchedSession;
+    private long watchedSessionId;
 
     private ZooKeeperStore(StoreAddress address) {
         super(address);
@@ -218,9 +218,9 @@ public final class ZooKeeperStore extends EnsembleStore {
     @Override
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         return executeAfterSync(session -> {
-            if (watchedSession != session.getSessionId()) {
+            if (watchedSessionId != session.getSessionId()) {
                 session.addWatch(address.path(), event -> fetchAndNotify(session, watcher), AddWatchMode.PERSISTENT);
-                watchedSession = session.getSessionId();
+                watchedSessionId = session.getSessionId();
             }
             Stat stat = session.exists(address.path(), false);
             return stat == null ? 0 : stat.getMzxid();
@@ -228,8 +228,8 @@ public final class ZooKeeperStore extends EnsembleStore {
     }
 
     /**
-     * Reads without a sync, since the member that reported the change already has it. This shortens the pause at
-     * cutover.
+     * Reads the changed document and notifies the watcher. The read skips ZooKeeper's sync, since the member that
+     * reported the change already has the new data. This shortens the pause of requests at cutover.
      */
     private void fetchAndNotify(ZooKeeper session, Watcher watcher) {
         AsyncCallback.DataCallback callback = (code, path, context, bytes, stat) -> {

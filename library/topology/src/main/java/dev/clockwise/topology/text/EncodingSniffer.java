@@ -106,8 +106,8 @@ final class EncodingSniffer {
     void requireUncompressed() throws IOException {
         for (Map.Entry<String, String> format : UNSUPPORTED_FORMATS.entrySet()) {
             if (head.startsWith(format.getKey())) {
-                throw new IOException("it must be plain or gzip-compressed text (was " + format.getValue()
-                        + "): decompress it, or save it as text");
+                throw new IOException("the input is " + format.getValue()
+                        + ", but must be plain or gzip-compressed text: decompress it, or save it as text");
             }
         }
     }

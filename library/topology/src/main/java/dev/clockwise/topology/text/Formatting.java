@@ -213,12 +213,13 @@ public final class Formatting {
     }
 
     /**
-     * Returns instructions for resetting an epoch or version that has reached its maximum. The fence key on each Redis
-     * node and the routers' local copies of the topology must be deleted, because they retain the old number.
+     * Returns instructions for resetting an epoch or version that has reached its maximum. The fence key (which records
+     * the topology version on each Redis node) and the routers' local copies of the topology must be deleted, because
+     * they retain the old number.
      */
     public static String resetInstructions(String fieldName) {
         return "stop all routers, set a lower " + fieldName
-                + ", send DEL clockwise:fence to each server, delete the routers' local copies of a store,"
-                + " and start them again";
+                + ", send DEL clockwise:fence to each server, delete the routers' local copies of the topology,"
+                + " and restart the routers";
     }
 }

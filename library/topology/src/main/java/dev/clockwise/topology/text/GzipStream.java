@@ -43,6 +43,6 @@ final class GzipStream extends GZIPInputStream {
     }
 
     private static IOException corruptDataError(IOException cause) {
-        return new IOException("its gzip data is corrupt or truncated: copy or compress it again", cause);
+        return new IOException("the gzip data is corrupt or truncated: copy or compress it again", cause);
     }
 }

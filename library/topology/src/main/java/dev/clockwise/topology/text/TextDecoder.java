@@ -67,8 +67,8 @@ public final class TextDecoder {
             }
         }
         if (bytes.length > maxBytes) {
-            throw new IOException("its text must be at most " + maxBytes
-                    + " bytes as uncompressed UTF-8 (was more): split it, or specify another file");
+            throw new IOException("the input must be at most " + maxBytes
+                    + " bytes as uncompressed UTF-8: split it, or specify another file");
         }
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf('\ufffd') >= 0) {

@@ -68,7 +68,7 @@ final class Utf8Stream extends InputStream {
             }
         } catch (CharacterCodingException e) {
             throw new IOException(
-                    "it starts as " + charset
+                    "the input starts as " + charset
                             + " but later contains bytes that are invalid in that encoding: save it as UTF-8",
                     e);
         }
@@ -82,7 +82,7 @@ final class Utf8Stream extends InputStream {
     private void rejectAppendedAscii(CharBuffer text) throws CharacterCodingException {
         for (int i = 0; i < text.limit(); i++) {
             char c = text.get(i);
-            if (isText(c >> 8) && isText(c & 0xff)) {
+            if (isAsciiText(c >> 8) && isAsciiText(c & 0xff)) {
                 asciiRunLength += c >> 8 == '\n' ? 0 : 1;
                 // Genuine UTF-16 can contain 0x0a too: as the high byte of Gurmukhi letters and as the low byte of 上.
                 lineEndsInRun += (c >> 8 == '\n' || (c & 0xff) == '\n') && c != '上' ? 1 : 0;
@@ -96,7 +96,7 @@ final class Utf8Stream extends InputStream {
         }
     }
 
-    private static boolean isText(int b) {
+    private static boolean isAsciiText(int b) {
         return (b >= ' ' && b <= '~') || b == '\r' || b == '\n';
     }
 

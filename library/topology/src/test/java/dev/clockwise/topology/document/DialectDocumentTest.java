@@ -173,26 +173,26 @@ class DialectDocumentTest {
             dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
             dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
             dialect: envoy-ring-hash, maximumRingSize: 9000000 | id: a | 3:57: maximumRingSize must be at most 8388608 (was 9000000): lower it
-            dialect: kafka | id: a | 6:5: node "a" must have order in the kafka placement (it has none): set it to the partition number; nothing was built
-            dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes as the other system lists them; nothing was built
-            dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which a placement of dialect kafka does not use (has "b"): remove it
-            type: ring | id: a, order: 0 | 6:21: node "a" must not have order, which a placement of type ring does not use (has "0"): remove it
-            dialect: kafka | id: a, order: 0, slots: 7 | 6:31: node "a" must not have slots, because this placement generates them (has 1): remove them, or use a placement of type slot-table
-            dialect: cassandra-murmur3 | id: a | 6:5: node "a" must have tokens, because this placement does not generate them (has none): add tokens, or set its weight to 0
+            dialect: kafka | id: a | 6:5: node "a" must have the \"order\" attribute in the kafka placement: set it to the partition number; nothing was built
+            dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes by their position in the server list; nothing was built
+            dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" has the field \"server\" (set to "b"), which a placement of dialect kafka does not use: remove it
+            type: ring | id: a, order: 0 | 6:21: node "a" has the field \"order\" (set to "0"), which a placement of type ring does not use: remove it
+            dialect: kafka | id: a, order: 0, slots: 7 | 6:31: node "a" lists slots (1 in total), but this placement does not use them: remove them, or use a placement of type slot-table
+            dialect: cassandra-murmur3 | id: a | 6:5: node "a" must have tokens, because this placement does not generate them: add tokens, or set its weight to 0
             dialect: cassandra-murmur3 | id: a, tokens: "AAAAAAAAAAw" | 6:22: tokens of node "a" must be decimal numbers separated by commas, as in "-9223372036854775808,0" (was "AAAAAAAAAAw"): copy the tokens unchanged from the original system's output
             dialect: cassandra-murmur3 | id: a, tokens: "1,9223372036854775808" | 6:22: tokens of node "a" must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808): use tokens from the matching partitioner
             dialect: cassandra-random | id: a, tokens: "-1" | 6:22: tokens of node "a" must be from 0 to 170141183460469231731687303715884105727 (was -1): use tokens from the matching partitioner
             dialect: cassandra-random | id: a, tokens: "1,2,1" | 6:22: tokens of node "a" must be distinct (1 was given twice): remove one
-            dialect: cassandra-random | id: a, points: [1] | 6:22: node "a" must not have points, because this placement uses tokens (has 1): write them as tokens, or use a placement of type range, or a custom-ring with points: given
+            dialect: cassandra-random | id: a, points: [1] | 6:22: node "a" lists points (1 in total), but this placement uses tokens: write them as tokens, or use a placement of type range, or a custom-ring with \"points: given\"
             dialect: hazelcast | id: a, slots: "271" | 6:21: slots of node "a" must be below the size of the space, 271 (was 271): lower them, or widen the space
             dialect: libmemcached-ketama, pointHash: nope | id: a | 3:55: pointHash must be one of default, md5, crc, fnv1_64, fnv1a_64, fnv1_32, fnv1a_32, jenkins, murmur, murmur3 (was nope): choose one
             dialect: twemproxy-ketama, hash: md5, hashTag: "{" | id: a | 3:61: hash tag must be two characters of printable ASCII, such as {} (was "{")
-            dialect: envoy-maglev, tableSize: 65536 | id: a | 3:48: tableSize must be a prime number up to 5000011 (was 65536): choose another
-            dialect: envoy-ring-hash, minimumRingSize: 2000, maximumRingSize: 1500 | id: a | 3:57: the minimum ring size must not exceed the maximum (was 2000, 1500): correct one
+            dialect: envoy-maglev, tableSize: 65536 | id: a | 3:48: tableSize must be a prime number up to 5000011 (was 65536)
+            dialect: envoy-ring-hash, minimumRingSize: 2000, maximumRingSize: 1500 | id: a | 3:57: the minimum ring size (2000) must not exceed the maximum (1500)
             dialect: guava | id: a, order: 1 | 6:21: order of node "a" must be from 0 to 0, because guava numbers its 1 nodes without gaps (was 1): renumber the nodes; nothing was built
             dialect: kafka | id: a, order: 0, weight: 0 | 6:32: weight of node "a" must be above 0 in the kafka placement, where every numbered node owns keys (was 0): remove the node and renumber the later ones; nothing was built
             dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the other system's maximum (was 257): scale all weights down; nothing was built
-            dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, because its points are derived from it (was "a:80"): add it; nothing was built
+            dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port in its "server" attribute, as in 10.0.0.1:80 (was "a:80"), because HAProxy derives the points from that value; nothing was built
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
             """)
     void invalidDialectDocumentGivesOneLineError(String placement, String node, String message) {
@@ -207,8 +207,8 @@ class DialectDocumentTest {
                 + " }\nnodes:\n  - { id: \"10.0.0.1:1\", order: 2 }\n  - { id: \"10.0.0.2:1\", order: 0 }\n"
                 + "  - { id: \"10.0.0.3:1\", order: 2 }\n";
         assertThatThrownBy(() -> TopologyDocument.parse(text, "t"))
-                .hasMessage("t:3:1: order must be unique (nodes \"10.0.0.1:1\" and \"10.0.0.3:1\" both have"
-                        + " 2): number the nodes as the other system lists them; nothing was built");
+                .hasMessage("t:3:1: order must be unique (nodes \"10.0.0.1:1\" and \"10.0.0.3:1\" both have 2):"
+                        + " number the nodes by their position in the server list; nothing was built");
         assertThat(TopologyDocument.parse(text.replaceFirst("order: 2", "order: 1"), "t")
                         .nodes())
                 .hasSize(3);
@@ -218,25 +218,25 @@ class DialectDocumentTest {
     void dialectNameUsedAsTypeSuggestsDialectField() {
         assertThat(refusal("{ type: nginx-hash }", "{ id: a }"))
                 .endsWith(
-                        "type of placement must be a native placement type (was nginx-hash): write dialect: nginx-hash");
+                        "type of placement must be a native placement type (was nginx-hash): write \"dialect: nginx-hash\"");
     }
 
     /** The second of two nodes is at fault, on its own line and at the field in question. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             twemproxy-modula | id: a | id: b, weight: 1.5 | 7:22: weight of node "b" must be a whole number
-            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have order in the nginx-hash placement
+            nginx-hash | id: a, order: 0 | id: b | 7:5: node "b" must have the "order" attribute in the nginx-hash placement
             nginx-hash | id: a, order: 0 | id: b, order: -1 | 7:21: order of node "b" must be an integer from 0
             kafka | id: a, order: 0 | id: b, order: 2 | 7:21: order of node "b" must be from 0 to 1, because kafka numbers its 2 nodes without gaps (was 2)
             haproxy-map | id: a, order: 0 | id: b, weight: 300, order: 1 | 7:22: weight of node "b" must be at most 256
             haproxy-consistent | id: a, order: 0 | id: b, serverId: x | 7:24: serverId of node "b" must be an integer from 1
             haproxy-consistent | id: a, serverId: 7 | id: b, serverId: 7 | 7:24: serverId of node "b" must be unique
-            cassandra-murmur3 | id: a, tokens: "5" | id: b, tokens: "5" | 7:22: token 5 must belong to one node (was listed by "a" and "b")
-            cassandra-random | id: a, tokens: "1,5" | id: b, tokens: "5,7" | 7:22: token 5 must belong to one node
+            cassandra-murmur3 | id: a, tokens: "5" | id: b, tokens: "5" | 7:22: token 5 is listed by both "a" and "b"
+            cassandra-random | id: a, tokens: "1,5" | id: b, tokens: "5,7" | 7:22: token 5 is listed by both
             hazelcast | id: a, slots: "5" | id: b, slots: "5" | 7:21: slot 5 must belong to one node
             envoy-ring-hash | id: a | id: b, localityWeight: x | 7:30: localityWeight of node "b" must be a whole number
             envoy-ring-hash | id: a, locality: x, localityWeight: 1 | id: b | 7:5: node "b" must have a locality
-            nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" must have weight 0
+            nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" is marked down, so its weight must be 0
             """)
     void invalidNodeIsReportedAtItsLine(String dialect, String first, String second, String message) {
         DocumentException refusal = catchThrowableOfType(
@@ -322,7 +322,7 @@ class DialectDocumentTest {
                 List.of(Node.of("a").withAttribute("order", "0").withAttribute("uuid", "1")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(topology, DocumentFormat.YAML))
-                .withMessage("node \"a\" must not have uuid, which a placement of dialect kafka does not use:"
+                .withMessage("node \"a\" has the attribute \"uuid\", which a placement of dialect kafka does not use:"
                         + " remove the attribute; nothing was written");
     }
 

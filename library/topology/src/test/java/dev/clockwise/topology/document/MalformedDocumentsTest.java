@@ -88,8 +88,8 @@ class MalformedDocumentsTest {
     @Test
     void invalidUtf8IsReportedWithLocation() {
         assertThat(refused("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
-                .isEqualTo("topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is not): save it in"
-                        + " that encoding");
+                .isEqualTo(
+                        "topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is invalid): save it in that encoding");
         byte[] cutOff = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
         assertThat(refused(cutOff)).startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
     }
@@ -103,8 +103,9 @@ class MalformedDocumentsTest {
     @Test
     void controlCharacterIsReportedWithLocation() {
         assertThat(refused("clockwise: 1\r\nnodes: [ { id: \"a\0b\" } ]"))
-                .isEqualTo("topology.yaml:2:18: a document must be plain text (was U+0000): remove it, or write it as"
-                        + " \\u0000 in double quotes");
+                .isEqualTo(
+                        "topology.yaml:2:18: a document must be plain text, but contains the character U+0000: remove it, or write it as"
+                                + " \\u0000 in double quotes");
         assertThat(refused("clockwise: 1\rnodes: []\u0085")).startsWith("topology.yaml:2:10: ");
         assertThat(refused(new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0})).startsWith("topology.yaml:1:1: ");
         DocumentException half = catchThrowableOfType(

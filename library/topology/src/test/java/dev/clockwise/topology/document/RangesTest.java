@@ -115,13 +115,14 @@ class RangesTest {
     void rejectsTooManyValuesWithoutExpandingRanges() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("7,8-4294967295"))
-                .withMessage("slots must have at most 1000 entries (was 4294967289 up to 8-4294967295): list fewer");
+                .withMessage("slots must have at most 1000 entries, but 8-4294967295 brings the total to 4294967289:"
+                        + " list fewer");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("0-4294967295,".repeat(1 << 20)))
-                .withMessageContaining("(was 4294967296 up to 0-4294967295)");
+                .withMessageContaining(", but 0-4294967295 brings the total to 4294967296");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("0-1000"))
-                .withMessageContaining("(was 1001 up to 0-1000)");
+                .withMessageContaining(", but 0-1000 brings the total to 1001");
         assertThat(parse("0-999").numbers()).hasSize(1000);
     }
 
@@ -171,8 +172,8 @@ class RangesTest {
         field.write(points, fields);
         assertThat(fields.lines()).containsExactly("slots: \"0-2,7\"");
         assertThatThrownBy(() -> field.read("slots", new Scalar("0-1048576", true, place)))
-                .hasMessage(
-                        "t.yaml:1:2: slots must have at most 1048576 entries (was 1048577 up to 0-1048576): list fewer");
+                .hasMessage("t.yaml:1:2: slots must have at most 1048576 entries, but 0-1048576 brings the"
+                        + " total to 1048577: list fewer");
         assertThatThrownBy(() -> field.read("slots", new Scalar("1_0", false, place)))
                 .hasMessageContaining("can be read as a number");
     }

@@ -86,7 +86,7 @@ class ReplicationFormatTest {
             delimiter = '|',
             value = {
                 "in-sync | insync | state must be",
-                "in-sync | joining | is inconsistent with missing",
+                "in-sync | joining | is inconsistent with \"missing",
                 "12345678 | ABC | incarnation must be 1 to 64",
                 "(since\"?:) 4 | $1 -1 | since must be an integer",
                 "(replicas\"?:) 2 | $1 0 | replicas must be an integer from 1 to 64",

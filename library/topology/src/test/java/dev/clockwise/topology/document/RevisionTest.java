@@ -44,13 +44,13 @@ class RevisionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            state: copying | state copying must have next
-            next: { epoch: 2, nodes: [] } | state plain must not have next
-            state: holding;next: { epoch: 2, nodes: [] } | state holding must have deadline
-            state: copying;next: { epoch: 1, nodes: [] } | the epoch of next must be above 1
-            state: plain;held: [1] | state plain must not have held
-            state: copying;held: [1];next: { epoch: 2, nodes: [] } | state copying must have deadline
-            held: [user] | a digest in held must be
+            state: copying | "state: copying" requires the field "next"
+            next: { epoch: 2, nodes: [] } | "state: plain" does not allow the field "next"
+            state: holding;next: { epoch: 2, nodes: [] } | "state: holding" requires the field "deadline"
+            state: copying;next: { epoch: 1, nodes: [] } | the epoch in "next" must be above 1
+            state: plain;held: [1] | "state: plain" does not allow the field "held"
+            state: copying;held: [1];next: { epoch: 2, nodes: [] } | "state: copying" requires the field "deadline"
+            held: [user] | a key digest in \"held\" must be
             state: draining | draining
             deadline: soon | deadline must be a time
             next: 5 | next must be a mapping

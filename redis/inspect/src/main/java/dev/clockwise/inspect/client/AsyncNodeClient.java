@@ -83,9 +83,9 @@ public final class AsyncNodeClient implements NodeClient {
     }
 
     @Override
-    public MoveException errorException(String command, String error) {
-        String message = failureMessage(command, error);
-        return error.matches("(BUSY|LOADING) .*") || error.contains("READONLY ")
+    public MoveException toException(String command, String errorReply) {
+        String message = failureMessage(command, errorReply);
+        return errorReply.matches("(BUSY|LOADING) .*") || errorReply.contains("READONLY ")
                 ? MoveException.retryable(message)
                 : new MoveException(message);
     }
@@ -107,13 +107,13 @@ public final class AsyncNodeClient implements NodeClient {
     public CompletableFuture<Long> readFence() {
         return send(Fence.readCommand()).thenApply(reply -> {
             if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
-                throw errorException("GETRANGE", error.text());
+                throw toException("GETRANGE", error.text());
             }
             return Fence.versionOf(reply.toString());
         });
     }
 
-    /** Checks that the fence has exactly this version and was written since the server last started. */
+    /** Returns whether the fence has exactly this version and was written since the server last started. */
     public CompletableFuture<Boolean> hasFenceSinceRestart(long version) {
         return infoField("server", "run_id")
                 .thenCombine(
@@ -133,7 +133,7 @@ public final class AsyncNodeClient implements NodeClient {
                 boolean rejectedByServer =
                         failed.isErrorReply() && problem.getCause() instanceof NodeClient.CommandFailure;
                 throw rejectedByServer
-                        ? errorException(operation, failed.error())
+                        ? toException(operation, failed.error())
                         : MoveException.retryable(failureMessage(operation, failed.error()));
             }
             if (fence > version) {

@@ -123,9 +123,7 @@ public final class NodeClientFactory implements AutoCloseable {
                 loops::close);
     }
 
-    /**
-     * Returns whether a move was in progress at the fence's version, which shows that a mover has accessed the server.
-     */
+    /** Returns whether the given fence version belongs to a move, which shows that a mover has accessed the server. */
     public static boolean wasFencedByMove(TopologySource source, long fence) {
         return fence >= 0
                 && source.history(fence, fence).stream()

@@ -53,7 +53,9 @@ public final class RouterView {
         return fleet.table().revision();
     }
 
-    /** Checks whether the router may publish a topology. The stage fails if this cannot be determined. */
+    /**
+     * Checks whether the router has write access to the topology store. The stage fails if this cannot be determined.
+     */
     public CompletionStage<Boolean> mayPublish() {
         return fleet.mayPublish();
     }

@@ -42,7 +42,7 @@ public final class Audit implements AutoCloseable {
 
     private final Revision revision;
     private final Placement placement;
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
 
     /** The replication state, or null if the topology is not replicated. */
     private final @Nullable Membership membership;
@@ -76,7 +76,7 @@ public final class Audit implements AutoCloseable {
     /** One Redis process. Several nodes may point to it, even with different addresses. */
     static final class Server {
         final BlockingNodeClient client;
-        final List<Node> nodes = new ArrayList<>();
+        final List<Node> topologyNodes = new ArrayList<>();
         final Set<Value.Text> strayKeys = new LinkedHashSet<>();
 
         @Nullable
@@ -89,7 +89,7 @@ public final class Audit implements AutoCloseable {
         boolean outOfSync;
 
         private @Nullable String runId;
-        private long stray;
+        private long strayCount;
         private long onlyCopies;
 
         private Server(BlockingNodeClient client) {
@@ -97,7 +97,7 @@ public final class Audit implements AutoCloseable {
         }
 
         boolean isActive() {
-            return nodes.stream().anyMatch(Node::isActive);
+            return topologyNodes.stream().anyMatch(Node::isActive);
         }
 
         /** Runs an action and records its failure, unless the server is out of sync or has already failed. */
@@ -117,9 +117,9 @@ public final class Audit implements AutoCloseable {
                     .map(key -> Formatting.key(key.bytes(), 0, key.bytes().length))
                     .toList();
             return new ServerResult(
-                    nodes.stream().map(Node::id).toList(),
+                    topologyNodes.stream().map(Node::id).toList(),
                     client.scannedKeys(),
-                    stray,
+                    strayCount,
                     onlyCopies,
                     examples,
                     client.isScanComplete() && problem == null,
@@ -127,16 +127,17 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private Audit(Revision revision, Placement placement, @Nullable Membership membership, NodeClientFactory nodes) {
+    private Audit(
+            Revision revision, Placement placement, @Nullable Membership membership, NodeClientFactory clientFactory) {
         this.membership = membership;
         this.notInSync = revision.replication().stream()
                 .flatMap(replicationState -> replicationState.notInSync().stream())
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        this.comparator = new ReplicaComparator(nodes, key -> serversFor(key, true));
+        this.comparator = new ReplicaComparator(clientFactory, key -> serversFor(key, true));
         this.revision = revision;
         this.placement = placement;
-        this.nodes = nodes;
+        this.clientFactory = clientFactory;
     }
 
     /**
@@ -167,7 +168,7 @@ public final class Audit implements AutoCloseable {
 
     private void groupByRunId() {
         List<Server> all = placement.topology().nodes().stream()
-                .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
+                .map(node -> new Server(new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)))
                 .toList();
         all.forEach(server -> server.outOfSync = member(server.client.node())
                 .filter(member -> member.state() == Member.State.OUT_OF_SYNC)
@@ -178,10 +179,10 @@ public final class Audit implements AutoCloseable {
         for (Server candidate : all) {
             Server server =
                     candidate.runId == null ? candidate : byRunId.computeIfAbsent(candidate.runId, absent -> candidate);
-            if (server.nodes.isEmpty()) {
+            if (server.topologyNodes.isEmpty()) {
                 servers.add(server);
             }
-            server.nodes.add(candidate.client.node());
+            server.topologyNodes.add(candidate.client.node());
             byNode.put(candidate.client.node().id(), server);
         }
     }
@@ -205,10 +206,11 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * Marks servers whose comparison is unreliable, because they were flushed or have seen a newer topology version.
+     * Records a problem for each server whose comparison is unreliable, because the server has restarted, was flushed,
+     * or has seen a newer topology version.
      */
     private void verifyReplicationState() {
-        boolean differ = divergence().differing() > 0;
+        boolean hasDifferences = divergence().differing() > 0;
         for (Server server : servers) {
             member(server.client.node())
                     .filter(Member::isInSync)
@@ -219,10 +221,10 @@ public final class Audit implements AutoCloseable {
                             throw new MoveException(name
                                     + " has restarted or was flushed: wait for its resync, or run clockwise recover");
                         }
-                        String seen = readStateField(server, "version");
-                        if (differ
-                                && seen.matches("[0-9]{1,19}")
-                                && Long.parseUnsignedLong(seen) > revision.version()) {
+                        String seenVersion = readStateField(server, "version");
+                        if (hasDifferences
+                                && seenVersion.matches("[0-9]{1,19}")
+                                && Long.parseUnsignedLong(seenVersion) > revision.version()) {
                             throw new MoveException(name + " has seen a version above " + revision.version()
                                     + ", so the differences may be false: run the audit again");
                         }
@@ -251,7 +253,7 @@ public final class Audit implements AutoCloseable {
                 }
             }
             byOwner.forEach((owner, keys) -> {
-                server.stray += keys.size();
+                server.strayCount += keys.size();
                 server.onlyCopies += keys.size();
                 owner.runIfAvailable(
                         () -> server.onlyCopies -= owner.client.requireInteger(owner.client.call("EXISTS", keys)));
@@ -282,10 +284,10 @@ public final class Audit implements AutoCloseable {
     /** Prepares a repair of the keys whose copies differ. The topology must be replicated. */
     public Repair prepareRepair() {
         return new Repair(
-                nodes,
+                clientFactory,
                 Objects.requireNonNull(membership),
                 holder -> Objects.requireNonNull(byNode.get(holder.node().id())),
-                comparator.differing());
+                comparator.differingKeys());
     }
 
     /**
@@ -302,6 +304,6 @@ public final class Audit implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.close();
+        clientFactory.close();
     }
 }

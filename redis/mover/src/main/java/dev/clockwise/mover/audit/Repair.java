@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Repair {
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Membership membership;
-    private final Function<Holder, Server> servers;
+    private final Function<Holder, Server> serverOf;
     private final List<byte[]> keys;
     private long repaired;
 
@@ -38,25 +38,29 @@ public final class Repair {
      */
     public record Outcome(long repaired, @Nullable String stopReason) {}
 
-    Repair(NodeClientFactory nodes, Membership membership, Function<Holder, Server> servers, List<byte[]> keys) {
-        this.nodes = nodes;
+    Repair(
+            NodeClientFactory clientFactory,
+            Membership membership,
+            Function<Holder, Server> serverOf,
+            List<byte[]> keys) {
+        this.clientFactory = clientFactory;
         this.membership = membership;
-        this.servers = servers;
+        this.serverOf = serverOf;
         this.keys = keys;
     }
 
     /**
      * Checks all servers, asks for confirmation, checks them again, and copies the keys. May be called only once.
      *
-     * @param unchanged returns whether the audited topology is still current
+     * @param isTopologyCurrent returns whether the audited topology is still current
      * @param trusted whether to continue if no router confirms the version. A router with a different version always
      *     stops the repair.
      */
-    public Outcome run(BooleanSupplier unchanged, boolean trusted, BooleanSupplier confirmation) {
+    public Outcome run(BooleanSupplier isTopologyCurrent, boolean trusted, BooleanSupplier confirmation) {
         try {
-            check(unchanged, trusted);
+            check(isTopologyCurrent, trusted);
             if (confirmation.getAsBoolean()) {
-                check(unchanged, trusted);
+                check(isTopologyCurrent, trusted);
                 copy();
             }
             return new Outcome(repaired, null);
@@ -65,22 +69,22 @@ public final class Repair {
         }
     }
 
-    private List<Holder> live() {
+    private List<Holder> writableNodes() {
         return membership.holders().stream().filter(Holder::receivesWrites).toList();
     }
 
     /**
-     * Verifies that the routers use this version. A repair raises the servers' version, so an unpublished one would
-     * lock the routers out.
+     * Verifies that the routers use the audited topology version. A repair records that version on the servers, so a
+     * version that the routers do not have would lock them out.
      */
-    private void check(BooleanSupplier unchanged, boolean trusted) {
+    private void check(BooleanSupplier isTopologyCurrent, boolean trusted) {
         long version = membership.version();
-        if (!unchanged.getAsBoolean()) {
+        if (!isTopologyCurrent.getAsBoolean()) {
             throw new MoveException(
                     "the topology has changed since it was read at version " + version + ": run the audit again");
         }
-        for (Holder holder : live()) {
-            Server server = servers.apply(holder);
+        for (Holder holder : writableNodes()) {
+            Server server = serverOf.apply(holder);
             if (server.problem != null) {
                 throw new MoveException(
                         holder + " could not be read: run the audit again when it is in sync, or failed over");
@@ -102,7 +106,7 @@ public final class Repair {
     }
 
     private void copy() {
-        live().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
+        writableNodes().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
         Resync resync = new Resync(membership, this::clientFor, Resync.Pacer.UNTHROTTLED, Resync.OnLoss.KEEP);
         int pageSize = Resync.Pacer.UNTHROTTLED.pageSize();
         for (int from = 0; from < keys.size(); from += pageSize) {
@@ -113,12 +117,12 @@ public final class Repair {
     }
 
     private NodeClient clientFor(Holder holder) {
-        return servers.apply(holder).client.async().withRawErrors();
+        return serverOf.apply(holder).client.async().withRawErrors();
     }
 
     private <T> void await(Supplier<CompletableFuture<T>> step) {
         try {
-            nodes.runOnEventLoop(step).join();
+            clientFactory.runOnEventLoop(step).join();
         } catch (CompletionException e) {
             ReplicationException failed = ReplicationException.of(e);
             throw new MoveException(

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  */
 final class ReplicaComparator {
 
-    private static final long MAX_BYTES = 128 << 20;
+    private static final long MAX_SUSPECT_MEMORY_BYTES = 128 << 20;
     private static final int KEY_OVERHEAD_BYTES = 320;
     private static final int MAX_EXAMPLES = 5;
 
@@ -40,21 +40,21 @@ final class ReplicaComparator {
     private static final int RECHECKS = 2;
     private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Function<byte[], List<Server>> inSyncServers;
 
     /** The copies of each mismatched key, starting with the primary's. */
     private final Map<Value.Text, List<Copy>> suspects = new LinkedHashMap<>();
 
-    private long remainingBytes = MAX_BYTES;
+    private long remainingBytes = MAX_SUSPECT_MEMORY_BYTES;
     private long compared;
     private long unconfirmed;
 
     private record Copy(Server server, ValueDigest content) {}
 
     /** Creates a comparator. {@code inSyncServers} returns a key's in-sync servers, starting with the primary. */
-    ReplicaComparator(NodeClientFactory nodes, Function<byte[], List<Server>> inSyncServers) {
-        this.nodes = nodes;
+    ReplicaComparator(NodeClientFactory clientFactory, Function<byte[], List<Server>> inSyncServers) {
+        this.clientFactory = clientFactory;
         this.inSyncServers = inSyncServers;
     }
 
@@ -73,15 +73,15 @@ final class ReplicaComparator {
             }
         }
         Set<Value.Text> toCompare = new LinkedHashSet<>();
-        byPrimary.forEach((primary, serverKeys) ->
-                primary.runIfAvailable(() -> (primary.equals(server) ? serverKeys : missing(primary, serverKeys))
+        byPrimary.forEach((primary, serverKeys) -> primary.runIfAvailable(
+                () -> (primary.equals(server) ? serverKeys : findMissingKeys(primary, serverKeys))
                         .forEach(key -> toCompare.add(new Value.Text(key)))));
         compared += toCompare.size();
         findMismatchesByElements(
                 findMismatches(toCompare, ValueDigest::readByDump).keySet(), this::addSuspect);
     }
 
-    private static List<byte[]> missing(Server server, List<byte[]> keys) {
+    private static List<byte[]> findMissingKeys(Server server, List<byte[]> keys) {
         List<Value> found = server.client.callForEachKey("EXISTS", keys);
         return IntStream.range(0, keys.size())
                 .filter(i -> server.client.requireInteger(found.get(i)) == 0)
@@ -101,7 +101,7 @@ final class ReplicaComparator {
     /** Rechecks the mismatches. Call this after the scan. */
     void recheckMismatches() {
         for (int recheck = 0; recheck < RECHECKS && !suspects.isEmpty(); recheck++) {
-            nodes.delay(RECHECK_DELAY.toNanos()).join();
+            clientFactory.delay(RECHECK_DELAY.toNanos()).join();
             Set<Value.Text> unchanged = new HashSet<>();
             findMismatchesByElements(suspects.keySet(), (key, copies) -> {
                 if (copies.equals(suspects.get(key))) {
@@ -112,13 +112,13 @@ final class ReplicaComparator {
         }
     }
 
-    private void findMismatchesByElements(Collection<Value.Text> keys, BiConsumer<Value.Text, List<Copy>> found) {
+    private void findMismatchesByElements(Collection<Value.Text> keys, BiConsumer<Value.Text, List<Copy>> onMismatch) {
         List<Value.Text> all = List.copyOf(keys);
         for (int from = 0; from < all.size(); from += MAX_CONCURRENT_KEYS) {
             findMismatches(
                             all.subList(from, Math.min(all.size(), from + MAX_CONCURRENT_KEYS)),
                             ValueDigest::readByElements)
-                    .forEach(found);
+                    .forEach(onMismatch);
         }
     }
 
@@ -137,8 +137,8 @@ final class ReplicaComparator {
                             .add(key.bytes()));
         }
         Map<Server, CompletableFuture<List<ValueDigest>>> reads = new HashMap<>();
-        byServer.forEach((server, serverKeys) -> server.runIfAvailable(() ->
-                reads.put(server, nodes.runOnEventLoop(() -> reader.apply(server.client.async(), serverKeys)))));
+        byServer.forEach((server, serverKeys) -> server.runIfAvailable(() -> reads.put(
+                server, clientFactory.runOnEventLoop(() -> reader.apply(server.client.async(), serverKeys)))));
         Map<Server, Iterator<ValueDigest>> replies = new HashMap<>();
         reads.forEach((server, read) -> server.runIfAvailable(
                 () -> replies.put(server, server.client.await("EVAL", read).iterator())));
@@ -156,7 +156,7 @@ final class ReplicaComparator {
         return mismatches;
     }
 
-    List<byte[]> differing() {
+    List<byte[]> differingKeys() {
         return suspects.keySet().stream().map(Value.Text::bytes).toList();
     }
 
@@ -187,7 +187,7 @@ final class ReplicaComparator {
         } else if (copy.type().equals(original.type()) && copy.digest() == original.digest()) {
             difference = copy.expires() ? "has an expiry only" : "has no expiry";
         } else {
-            difference = "has another value";
+            difference = "has a different value";
         }
         return Formatting.truncate(Formatting.key(key, 0, key.length), 80) + " " + difference + " at replica "
                 + other.server().client.node().quotedId() + " (primary "

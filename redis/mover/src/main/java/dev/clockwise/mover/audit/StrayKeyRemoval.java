@@ -27,10 +27,10 @@ public final class StrayKeyRemoval {
     private final Revision revision;
     private final Topology topology;
     private final List<Server> servers;
-    private final BooleanSupplier unchanged;
+    private final BooleanSupplier isTopologyCurrent;
     private final boolean trusted;
 
-    /** The routers that serve this topology at some node. */
+    /** The routers that have confirmed, on at least one node, that they serve this topology. */
     private final Set<String> confirmingRouters = new HashSet<>();
 
     private long removed;
@@ -45,11 +45,11 @@ public final class StrayKeyRemoval {
      */
     public record Outcome(long removed, long gone, @Nullable String stopReason) {}
 
-    StrayKeyRemoval(Revision revision, List<Server> servers, BooleanSupplier unchanged, boolean trusted) {
+    StrayKeyRemoval(Revision revision, List<Server> servers, BooleanSupplier isTopologyCurrent, boolean trusted) {
         this.revision = revision;
         this.topology = revision.topology();
         this.servers = servers;
-        this.unchanged = unchanged;
+        this.isTopologyCurrent = isTopologyCurrent;
         this.trusted = trusted;
     }
 
@@ -63,7 +63,7 @@ public final class StrayKeyRemoval {
             checkAll();
             if (confirmation.getAsBoolean()) {
                 checkAll();
-                servers.stream().filter(server -> server.problem == null).forEach(this::clean);
+                servers.stream().filter(server -> server.problem == null).forEach(this::deleteStrayKeys);
             }
             return new Outcome(removed, gone, null);
         } catch (MoveException e) {
@@ -72,7 +72,7 @@ public final class StrayKeyRemoval {
     }
 
     private void checkAll() {
-        checkSource();
+        requireTopologyUnchanged();
         if (revision.state() != Revision.State.PLAIN) {
             throw new MoveException("the topology's state must be plain (was "
                     + revision.state().word()
@@ -113,8 +113,8 @@ public final class StrayKeyRemoval {
         }
     }
 
-    private void checkSource() {
-        if (!unchanged.getAsBoolean()) {
+    private void requireTopologyUnchanged() {
+        if (!isTopologyCurrent.getAsBoolean()) {
             throw new MoveException("the topology has changed since it was read at version " + revision.version()
                     + ": run the audit again");
         }
@@ -139,14 +139,13 @@ public final class StrayKeyRemoval {
     private void checkRouter(Server server, Presence presence) {
         String router = "router " + presence.router();
         if (presence.role().equals(Presence.UNREPORTED)) {
-            // A router removes its presence record from a drained node, but may stay connected to it.
+            // A router stops announcing its topology on a drained node, but may stay connected to that node.
             if (!trusted && (server.isActive() || !confirmingRouters.contains(presence.router()))) {
-                throw new MoveException(
-                        router + " does not report what it serves at " + name(server) + TRUST_FILE_HINT);
+                throw new MoveException(router + " does not report its topology on " + name(server) + TRUST_FILE_HINT);
             }
         } else if (presence.role().equals(Presence.CHANGING)) {
             throw new MoveException(router + " is changing its topology: run the audit again");
-        } else if (server.nodes.stream()
+        } else if (server.topologyNodes.stream()
                 .anyMatch(node -> Presence.roleOf(topology, node).equals(presence.role()))) {
             confirmingRouters.add(presence.router());
         } else {
@@ -156,7 +155,7 @@ public final class StrayKeyRemoval {
         }
     }
 
-    private void clean(Server server) {
+    private void deleteStrayKeys(Server server) {
         List<byte[]> keys = server.strayKeys.stream().map(Value.Text::bytes).toList();
         for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH_SIZE) {
             delete(server, keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH_SIZE)));
@@ -172,7 +171,7 @@ public final class StrayKeyRemoval {
                 .max()
                 .orElse(0);
         List<byte[]> keys = fallbackTtlMillis == 0 ? batch : excludeShortLived(client, batch, fallbackTtlMillis);
-        checkSource();
+        requireTopologyUnchanged();
         if (keys.isEmpty()) {
             client.call("UNWATCH");
             return;
@@ -186,12 +185,12 @@ public final class StrayKeyRemoval {
     }
 
     /** Excludes keys whose short TTL suggests that they were rerouted to this node. They expire soon anyway. */
-    private static List<byte[]> excludeShortLived(BlockingNodeClient client, List<byte[]> keys, long millis) {
+    private static List<byte[]> excludeShortLived(BlockingNodeClient client, List<byte[]> keys, long maxTtlMillis) {
         long[] ttls = client.callForEachKey("PTTL", keys).stream()
                 .mapToLong(client::requireInteger)
                 .toArray();
         return IntStream.range(0, ttls.length)
-                .filter(i -> ttls[i] < 0 || ttls[i] > millis)
+                .filter(i -> ttls[i] < 0 || ttls[i] > maxTtlMillis)
                 .mapToObj(keys::get)
                 .toList();
     }

@@ -32,7 +32,7 @@ final class AtomicMigration {
     private final SlotMoveThrottle throttle;
 
     /** The migration command that each server supports, or an empty string. */
-    private final Map<String, String> commands = new HashMap<>();
+    private final Map<String, String> commandByServer = new HashMap<>();
 
     /** The pairs of source and target ids that have fallen back to {@code MIGRATE}. */
     private final Set<String> fallbackPairs = new HashSet<>();
@@ -57,20 +57,20 @@ final class AtomicMigration {
     }
 
     boolean isPossible(ClusterMember source, ClusterMember target) {
-        return !command(source).isEmpty()
-                && command(source).equals(command(target))
+        return !migrationCommand(source).isEmpty()
+                && migrationCommand(source).equals(migrationCommand(target))
                 && !fallbackPairs.contains(source.id() + target.id());
     }
 
-    private String command(ClusterMember node) {
-        return commands.computeIfAbsent(node.server(), server -> detectCommand(cluster, server));
+    private String migrationCommand(ClusterMember node) {
+        return commandByServer.computeIfAbsent(node.server(), server -> detectCommand(cluster, server));
     }
 
     private static String detectCommand(ClusterClient cluster, String server) {
         return Stream.of(VALKEY_COMMAND, REDIS_COMMAND)
                 .filter(name -> !cluster.isCommandDenied(server, statusCommand(name))
                         && !cluster.isCommandDenied(server, "COMMAND INFO " + name))
-                .filter(name -> ClusterClient.list(cluster.execute(server, "COMMAND INFO " + name)).stream()
+                .filter(name -> ClusterClient.asList(cluster.execute(server, "COMMAND INFO " + name)).stream()
                         .anyMatch(Value.Values.class::isInstance))
                 .findFirst()
                 .orElse("");
@@ -84,7 +84,7 @@ final class AtomicMigration {
      * Moves the first batch of the given slots. After a permanent or repeated failure, {@link #isPossible} returns
      * false for this source and target.
      */
-    void move(ClusterMember source, ClusterMember target, List<Integer> slots, Consumer<String> notes) {
+    void move(ClusterMember source, ClusterMember target, List<Integer> slots, Consumer<String> onNotice) {
         try {
             retries.attempt(source, target, () -> moveRange(source, target, slots));
         } catch (MoveException e) {
@@ -92,7 +92,7 @@ final class AtomicMigration {
                 throw e;
             }
             fallbackPairs.add(source.id() + target.id());
-            notes.accept("falling back to MIGRATE: " + e.getMessage());
+            onNotice.accept("falling back to MIGRATE: " + e.getMessage());
         }
     }
 
@@ -111,7 +111,7 @@ final class AtomicMigration {
         }
         String ranges =
                 String.join(" ", SlotTransfer.ranges(slots.subList(0, size))).replace('-', ' ');
-        boolean valkey = command(source).equals(VALKEY_COMMAND);
+        boolean valkey = migrationCommand(source).equals(VALKEY_COMMAND);
         ClusterMember initiator = valkey ? source : target;
         cluster.execute(
                 initiator.server(),
@@ -150,7 +150,7 @@ final class AtomicMigration {
                 cluster.send(
                         node.server(),
                         ClusterClient.encode(
-                                command(node).equals(VALKEY_COMMAND)
+                                migrationCommand(node).equals(VALKEY_COMMAND)
                                         ? "CLUSTER CANCELSLOTMIGRATIONS"
                                         : "CLUSTER MIGRATION CANCEL ALL"));
             }
@@ -161,7 +161,7 @@ final class AtomicMigration {
 
     private boolean isBusy(ClusterMember node) {
         List<Map<String, Value>> tasks = tasks(node);
-        if (command(node).equals(REDIS_COMMAND)
+        if (migrationCommand(node).equals(REDIS_COMMAND)
                 && !tasks.isEmpty()
                 && field(tasks.get(0), "state").equals("failed")) {
             // Cancel the failed task. Otherwise a target would retry forever, and a source would reject CLUSTER
@@ -178,11 +178,11 @@ final class AtomicMigration {
 
     /** Returns a node's current and past migrations, the newest first. */
     private List<Map<String, Value>> tasks(ClusterMember node) {
-        if (command(node).isEmpty()) {
+        if (migrationCommand(node).isEmpty()) {
             return List.of();
         }
-        return ClusterClient.list(cluster.execute(node.server(), statusCommand(command(node)))).stream()
-                .map(ClusterClient::map)
+        return ClusterClient.asList(cluster.execute(node.server(), statusCommand(migrationCommand(node)))).stream()
+                .map(ClusterClient::asMap)
                 .toList();
     }
 

@@ -53,7 +53,7 @@ public final class ClusterClient {
 
     private final ClusterAddress address;
     private final MoverClock clock;
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Map<String, AsyncNodeClient> clients = new HashMap<>();
     private List<ClusterMember> members = List.of();
     private List<String> fallbackSeeds = List.of();
@@ -63,7 +63,7 @@ public final class ClusterClient {
     private ClusterClient(ClusterAddress address, UnaryOperator<NodeOptions> options, MoverClock clock) {
         this.address = address;
         this.clock = clock;
-        nodes = NodeClientFactory.unfenced(defaults ->
+        clientFactory = NodeClientFactory.unfenced(defaults ->
                 address.withTls(options.apply(defaults.withReplyTimeout(Duration.ofSeconds(MAX_REPLY_SECONDS)))));
     }
 
@@ -85,7 +85,7 @@ public final class ClusterClient {
         } catch (MoveException e) {
             throw new IllegalArgumentException(e.getMessage() + "; nothing was changed", e);
         } finally {
-            cluster.nodes.close();
+            cluster.clientFactory.close();
         }
     }
 
@@ -293,7 +293,7 @@ public final class ClusterClient {
     /** Returns a setting, or empty if the server lacks it or forbids {@code CONFIG GET}. */
     Optional<String> setting(String server, String name) {
         return Optional.ofNullable(
-                        map(send(server, encode("CONFIG GET " + name))).get(name))
+                        asMap(send(server, encode("CONFIG GET " + name))).get(name))
                 .map(Value::toString);
     }
 
@@ -303,19 +303,19 @@ public final class ClusterClient {
     }
 
     /** Returns the elements of an array reply, or an empty list for any other reply. */
-    static List<Value> list(Value reply) {
+    static List<Value> asList(Value reply) {
         return reply instanceof Value.Values array ? array.values() : List.of();
     }
 
     /** Converts an array of alternating names and values to a map. */
-    static Map<String, Value> map(Value reply) {
-        return RespConversions.mapOf(list(reply));
+    static Map<String, Value> asMap(Value reply) {
+        return RespConversions.mapOf(asList(reply));
     }
 
     private AsyncNodeClient client(String server) {
         AsyncNodeClient client = clients.get(server);
         if (client == null) {
-            client = nodes.newClient(address.node(server));
+            client = clientFactory.newClient(address.node(server));
             clients.put(server, client);
             if (!clientName.isEmpty()) {
                 CompletableFuture<?> unused = client.execute("CLIENT", "SETNAME", clientName);

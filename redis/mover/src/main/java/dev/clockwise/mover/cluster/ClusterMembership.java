@@ -18,13 +18,13 @@ final class ClusterMembership {
     private final ClusterClient cluster;
 
     /** The joining servers to which this process has sent CLUSTER MEET. */
-    private final Set<String> met = new HashSet<>();
+    private final Set<String> meetSentTo = new HashSet<>();
 
     ClusterMembership(ClusterClient cluster) {
         this.cluster = cluster;
     }
 
-    /** Returns whether a server owns slots, or all members list it as a primary. */
+    /** Returns whether a server is an established primary: it owns slots, or all members list it as a primary. */
     static boolean isPrimary(String server, ClusterSnapshot snapshot) {
         return snapshot.member(server)
                 .filter(ClusterMember::isPrimary)
@@ -39,7 +39,7 @@ final class ClusterMembership {
     /** Returns whether any member lists the server, or the server lists any member. */
     static boolean isKnown(String server, ClusterSnapshot snapshot) {
         return !ids(server, snapshot).isEmpty()
-                || snapshot.viewOf(server).filter(snapshot::knowsMembers).isPresent();
+                || snapshot.viewOf(server).filter(snapshot::listsOtherMembers).isPresent();
     }
 
     /**
@@ -58,11 +58,11 @@ final class ClusterMembership {
     /** Joins a server to the cluster as an empty primary. */
     void join(String server, ClusterSnapshot snapshot) {
         ClusterView view = snapshot.viewOf(server).orElseThrow(() -> MoveException.retryable(snapshot.errorOf(server)));
-        if (!met.contains(server) && isKnown(server, snapshot)) {
+        if (!meetSentTo.contains(server) && isKnown(server, snapshot)) {
             leave(server, snapshot);
             return;
         }
-        met.add(server);
+        meetSentTo.add(server);
         for (ClusterView other : snapshot.views()) {
             ClusterMember member = other.self();
             if (other.findMember(view.self().id()).isEmpty()) {
@@ -76,8 +76,8 @@ final class ClusterMembership {
     }
 
     /**
-     * Removes a server that has no slots. It is reset to a new node id, because members ignore a forgotten id for a
-     * minute.
+     * Removes a server that has no slots. The server is reset to get a new node id, because members ignore the old id
+     * for a minute after CLUSTER FORGET.
      */
     void leave(String server, ClusterSnapshot snapshot) {
         Set<String> ids = ids(server, snapshot);
@@ -104,7 +104,7 @@ final class ClusterMembership {
                     .filter(id -> view.findMember(id).isPresent())
                     .forEach(id -> cluster.execute(view.self().server(), "CLUSTER FORGET " + id));
         }
-        if (snapshot.viewOf(server).filter(snapshot::knowsMembers).isPresent()) {
+        if (snapshot.viewOf(server).filter(snapshot::listsOtherMembers).isPresent()) {
             cluster.execute(server, "CLUSTER RESET HARD");
         }
     }

@@ -62,7 +62,7 @@ public final class ClusterMover {
     private final Listener listener;
     private final SlotMoveThrottle throttle;
     private final KeyMigration keyMigration;
-    private final AtomicMigration atomic;
+    private final AtomicMigration atomicMigration;
     private final ClusterMembership membership;
     private final ClusterMoveLock moveLock;
     private final boolean cancelOnly;
@@ -95,7 +95,7 @@ public final class ClusterMover {
                 () -> moveLock.findOthers(cancelWatchServers).stream().anyMatch(ClusterMoveLock.Client::isCanceling),
                 listener::onProgress);
         keyMigration = new KeyMigration(cluster, throttle);
-        atomic = new AtomicMigration(cluster, throttle);
+        atomicMigration = new AtomicMigration(cluster, throttle);
         membership = new ClusterMembership(cluster);
     }
 
@@ -106,12 +106,13 @@ public final class ClusterMover {
     }
 
     /**
-     * Creates a mover that only stops other movers, cancels atomic migrations and closes open slots. The {@code last}
-     * goal, if any, identifies promoted replicas.
+     * Creates a mover that only stops other movers, cancels atomic migrations and closes open (MIGRATING or IMPORTING)
+     * slots. {@code lastGoal}, if not null, is used to recognize promoted replicas.
      */
-    public static ClusterMover forCancel(@Nullable SlotGoal last, ClusterClient cluster, Listener listener) {
-        SlotGoal none = new SlotGoal("", List.of(), List.of(), Map.of(), List.of(), List.of());
-        ClusterMover mover = new ClusterMover(cluster, last == null ? none : last, Throttle.DEFAULT, 0, listener, true);
+    public static ClusterMover forCancel(@Nullable SlotGoal lastGoal, ClusterClient cluster, Listener listener) {
+        SlotGoal emptyGoal = new SlotGoal("", List.of(), List.of(), Map.of(), List.of(), List.of());
+        ClusterMover mover =
+                new ClusterMover(cluster, lastGoal == null ? emptyGoal : lastGoal, Throttle.DEFAULT, 0, listener, true);
         mover.stop();
         return mover;
     }
@@ -208,7 +209,7 @@ public final class ClusterMover {
             idleRounds = snapshot.openSlots().size() > 1
                     ? 0
                     : idleRounds; // closing one of many open slots counts as progress
-        } else if (snapshot.primaries().stream().noneMatch(atomic::awaitIdle)) {
+        } else if (snapshot.primaries().stream().noneMatch(atomicMigration::awaitIdle)) {
             return throttle.isStopped() ? Optional.of(Status.CANCELLED) : advance(snapshot);
         }
         return Optional.empty();
@@ -245,9 +246,9 @@ public final class ClusterMover {
             throw MoveException.retryable(target.server() + " reports that the cluster is down");
         }
         copyFunctions(source, target);
-        if (atomic.isPossible(source, target)) {
+        if (atomicMigration.isPossible(source, target)) {
             noticeOnce("moving slot ranges with atomic migration");
-            atomic.move(source, target, transfer.slots(), this::noticeOnce);
+            atomicMigration.move(source, target, transfer.slots(), this::noticeOnce);
         } else {
             noticeOnce("moving slot by slot, with MIGRATE");
             try {
@@ -293,8 +294,8 @@ public final class ClusterMover {
             ClusterClient.throwIfError(node.server(), "FUNCTION LIST", reply);
         }
         Map<String, Value> libraries = new TreeMap<>();
-        for (Value library : ClusterClient.list(reply)) {
-            Map<String, Value> fields = ClusterClient.map(library);
+        for (Value library : ClusterClient.asList(reply)) {
+            Map<String, Value> fields = ClusterClient.asMap(library);
             libraries.put(String.valueOf(fields.get("library_name")), requireNonNull(fields.get("library_code")));
         }
         return libraries;

@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of all nodes of a cluster at about the same time. A slot's owner is the node that claims it in its own
- * view. Immutable.
+ * The views ({@code CLUSTER NODES} replies) of all nodes of a cluster at about the same time. A slot's owner is the
+ * node that claims the slot in its own view. Immutable.
  */
 public final class ClusterSnapshot {
     private final List<ClusterMember> members;
@@ -185,7 +185,7 @@ public final class ClusterSnapshot {
     }
 
     /** Returns whether a view lists any other member of this cluster. */
-    boolean knowsMembers(ClusterView view) {
+    boolean listsOtherMembers(ClusterView view) {
         return members.stream()
                 .anyMatch(member -> !member.id().equals(view.self().id())
                         && view.findMember(member.id()).isPresent());

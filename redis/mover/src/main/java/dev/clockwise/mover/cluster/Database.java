@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** One numbered database of a node. A slot of Valkey 9 spans all databases, but commands see only the selected one. */
+/**
+ * One numbered database of a node. In Valkey 9, a slot spans all databases, but commands see only the selected
+ * database.
+ */
 record Database(ClusterClient cluster, String server, int index) {
 
     /** A key and its memory usage. */
@@ -42,7 +45,7 @@ record Database(ClusterClient cluster, String server, int index) {
 
     List<Value> keys(List<Integer> slots, long maxPerSlot) {
         return executePerSlot("CLUSTER GETKEYSINSLOT ", slots, " " + maxPerSlot).stream()
-                .flatMap(reply -> ClusterClient.list(reply).stream())
+                .flatMap(reply -> ClusterClient.asList(reply).stream())
                 .toList();
     }
 

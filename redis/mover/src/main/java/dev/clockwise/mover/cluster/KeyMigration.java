@@ -16,7 +16,7 @@ import java.util.Optional;
  * MIGRATING or IMPORTING state).
  */
 final class KeyMigration {
-    /** A batch of this many small keys blocks the source for about a millisecond. */
+    /** Maximum number of keys per MIGRATE. A full batch of small keys blocks the source for about a millisecond. */
     private static final int KEYS_PER_BATCH = 100;
 
     private static final int SLOTS_PER_ROUND = 512;
@@ -39,7 +39,7 @@ final class KeyMigration {
     /** Moves up to {@link #SLOTS_PER_ROUND} of the given slots. */
     void move(ClusterMember source, ClusterMember target, List<Integer> slots) {
         List<Integer> batch = slots.subList(0, Math.min(SLOTS_PER_ROUND, slots.size()));
-        requireEpoch(source, target);
+        requireEpochPropagated(source, target);
         long[] counts = Database.totalCounts(cluster, target.server(), batch);
         KeySender sender = new KeySender(cluster, source, target);
         for (int i = 0; i < batch.size(); i++) {
@@ -85,7 +85,7 @@ final class KeyMigration {
      * Throws a retryable failure until the target has seen the source's config epoch. Otherwise the target would pick a
      * lower epoch, and the cluster would revert the move and lose the keys.
      */
-    private void requireEpoch(ClusterMember source, ClusterMember target) {
+    private void requireEpochPropagated(ClusterMember source, ClusterMember target) {
         long sourceEpoch = cluster.info(source.server(), "CLUSTER INFO").number("cluster_my_epoch");
         InfoReply targetInfo = cluster.info(target.server(), "CLUSTER INFO");
         if (targetInfo.number("cluster_current_epoch") < sourceEpoch
@@ -118,10 +118,11 @@ final class KeyMigration {
     private List<Value> keys(int slot, Database database, ClusterMember target, long max) {
         List<Value> replies = database.whileSelected(() ->
                 cluster.executeAll(database.server(), List.of("CLUSTER GETKEYSINSLOT " + slot + " " + max, "ROLE")));
-        List<Value> keys = ClusterClient.list(replies.get(0));
+        List<Value> keys = ClusterClient.asList(replies.get(0));
         if (!keys.isEmpty()) {
             requirePrimary(database.server(), replies.get(1));
-            // If its SELECT failed, MIGRATE would write the keys to another database.
+            // Check the database first: if the SELECT that MIGRATE sends to the target failed, the keys would be
+            // written to the wrong database.
             database.checkAvailableOn(target.server()).ifPresent(error -> {
                 throw new MoveException(error);
             });
@@ -152,13 +153,13 @@ final class KeyMigration {
             }
         }
         if (nodesWithKeys.isEmpty()) {
-            peer.ifPresent(id -> requireNotLost(slot, id, snapshot, goal));
+            peer.ifPresent(id -> requireTargetAvailable(slot, id, snapshot, goal));
             setSlot(owner, slot, "STABLE");
             return;
         }
         ClusterMember target = nodesWithKeys.get(0);
-        // The owner can be unaware of migrated keys only after a source failover, in which case IMPORTING still names
-        // the old source.
+        // If the owner is not MIGRATING, keys can have been migrated only by a source that has since failed over. In
+        // that case, the target's IMPORTING state still names the old source.
         boolean failedOver = migrationState(slot, target, snapshot)
                 .filter(state -> state.importing() && !state.peerId().equals(owner.id()))
                 .isPresent();
@@ -167,7 +168,7 @@ final class KeyMigration {
         }
         setSlot(owner, slot, "MIGRATING " + target.id());
         setSlot(target, slot, "IMPORTING " + owner.id());
-        requireEpoch(owner, target);
+        requireEpochPropagated(owner, target);
         retries.attempt(owner, target, () -> migrateKeys(slot, owner, target, new KeySender(cluster, owner, target)));
     }
 
@@ -177,17 +178,18 @@ final class KeyMigration {
      */
     private boolean resetAndCheckForKeys(int slot, ClusterMember node, ClusterSnapshot snapshot) {
         if (migrationState(slot, node, snapshot).isPresent()) {
-            // A node that is importing a slot ignores gossip about its owner, and may then reject all commands.
+            // Set the owner explicitly: a node that is importing a slot ignores gossip about the slot's owner, and an
+            // outdated owner can make the node reject all commands.
             setSlot(node, slot, "NODE " + snapshot.owner(slot).id());
-            if (count(slot, node) == 0) {
+            if (countKeys(slot, node) == 0) {
                 setSlot(node, slot, "STABLE");
             }
         }
-        return count(slot, node) > 0;
+        return countKeys(slot, node) > 0;
     }
 
     /** Fails if the target is unreachable and has not been failed over, because it may have keys of the slot. */
-    private static void requireNotLost(int slot, String targetId, ClusterSnapshot snapshot, SlotGoal goal) {
+    private static void requireTargetAvailable(int slot, String targetId, ClusterSnapshot snapshot, SlotGoal goal) {
         String owner = snapshot.owner(slot).server();
         String target = snapshot.viewOf(owner)
                 .flatMap(view -> view.findMember(targetId))
@@ -209,7 +211,7 @@ final class KeyMigration {
                 .findFirst();
     }
 
-    private long count(int slot, ClusterMember node) {
+    private long countKeys(int slot, ClusterMember node) {
         return Database.totalCounts(cluster, node.server(), List.of(slot))[0];
     }
 

@@ -61,10 +61,10 @@ final class KeySender {
                 .map(tls -> List.of(tls.equals("yes") ? "tls-port" : "port"))
                 .orElse(List.of("tls-port", "port"));
         List<String> announced =
-                ClusterClient.list(cluster.send(target.server(), ClusterClient.encode("CLUSTER SHARDS"))).stream()
+                ClusterClient.asList(cluster.send(target.server(), ClusterClient.encode("CLUSTER SHARDS"))).stream()
                         .flatMap(shard ->
-                                Stream.ofNullable(ClusterClient.map(shard).get("nodes")))
-                        .flatMap(nodes -> ClusterClient.list(nodes).stream().map(ClusterClient::map))
+                                Stream.ofNullable(ClusterClient.asMap(shard).get("nodes")))
+                        .flatMap(nodes -> ClusterClient.asList(nodes).stream().map(ClusterClient::asMap))
                         .filter(node -> target.id().equals(String.valueOf(node.get("id"))))
                         .flatMap(node ->
                                 fields.stream().filter(node::containsKey).map(field -> String.valueOf(node.get(field))))
@@ -85,7 +85,7 @@ final class KeySender {
                 if (reply.toString().contains("MOVED ")) {
                     probed = true;
                 } else {
-                    check(reply, key, false);
+                    checkReply(reply, key, false);
                 }
             }
         }
@@ -115,10 +115,11 @@ final class KeySender {
         // Try without REPLACE first: a command queued on a paused source may run after a failover, and must not
         // overwrite newer data.
         Value reply = migrate(database, keys);
-        check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, "REPLACE") : reply, keys.get(0), true);
+        checkReply(
+                reply.toString().contains("BUSYKEY") ? migrate(database, keys, "REPLACE") : reply, keys.get(0), true);
     }
 
-    private void check(Value reply, SizedKey key, boolean slotIsOpen) {
+    private void checkReply(Value reply, SizedKey key, boolean slotIsOpen) {
         if (reply.toString().matches("(?s)IOERR.*|.*Protocol error.*")) {
             String failure =
                     "MIGRATE from " + source.server() + " to " + host + ":" + ports.get(0) + " fails (" + reply + "): ";

@@ -50,7 +50,7 @@ public record SlotGoal(
         return of(
                 change.toOptions(),
                 snapshot,
-                SlotTransfer.table(change.applyTo(before, ids)),
+                SlotTransfer.ownersBySlot(change.applyTo(before, ids)),
                 joiners,
                 change.removed().stream().map(ids).toList());
     }
@@ -60,7 +60,7 @@ public record SlotGoal(
         Map<String, List<String>> replicas = new TreeMap<>();
         Stream.concat(snapshot.primaries().stream().map(ClusterMember::server), joiners.stream())
                 .forEach(shard -> replicas.put(shard, List.of()));
-        return new SlotGoal(options, SlotTransfer.table(snapshot.topology()), target, replicas, joiners, leavers)
+        return new SlotGoal(options, SlotTransfer.ownersBySlot(snapshot.topology()), target, replicas, joiners, leavers)
                 .withReplicasIn(snapshot);
     }
 
@@ -86,11 +86,13 @@ public record SlotGoal(
      * Returns whether every slot is on its initial or target shard. If not, the cluster was changed by something else.
      */
     public boolean matches(ClusterSnapshot snapshot) {
-        List<String> first = resolvePrimaries(before, snapshot);
-        List<String> last = resolvePrimaries(target, snapshot);
+        List<String> initialOwners = resolvePrimaries(before, snapshot);
+        List<String> targetOwners = resolvePrimaries(target, snapshot);
         return IntStream.range(0, ClusterView.SLOTS)
-                .allMatch(slot -> first.get(slot).equals(snapshot.owner(slot).server())
-                        || last.get(slot).equals(snapshot.owner(slot).server()));
+                .allMatch(slot -> initialOwners
+                                .get(slot)
+                                .equals(snapshot.owner(slot).server())
+                        || targetOwners.get(slot).equals(snapshot.owner(slot).server()));
     }
 
     /** Returns the remaining slot transfers. */

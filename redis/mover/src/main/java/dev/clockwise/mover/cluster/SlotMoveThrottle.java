@@ -32,10 +32,12 @@ final class SlotMoveThrottle {
             long bytesPerKey,
             BooleanSupplier cancelled,
             BiConsumer<Integer, Long> onProgress) {
-        long byBytes = throttle.bytesPerSecond() == 0
+        long keyRateFromByteLimit = throttle.bytesPerSecond() == 0
                 ? Long.MAX_VALUE
                 : Math.max(1, throttle.bytesPerSecond() / Math.max(1, bytesPerKey));
-        this.keysPerSecond = throttle.keysPerSecond() == 0 ? byBytes : Math.min(byBytes, throttle.keysPerSecond());
+        this.keysPerSecond = throttle.keysPerSecond() == 0
+                ? keyRateFromByteLimit
+                : Math.min(keyRateFromByteLimit, throttle.keysPerSecond());
         this.clock = clock;
         this.lastCancelCheckNanos = clock.nanoTime();
         this.nextFreeNanos = lastCancelCheckNanos;

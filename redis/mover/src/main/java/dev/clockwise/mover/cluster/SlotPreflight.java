@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  */
 public record SlotPreflight(
         long keys, long bytes, boolean exact, List<BigKey> bigKeys, List<PreflightFinding> findings) {
-    private static final int SAMPLE_KEYS = 20_000;
+    private static final int MAX_SAMPLE_KEYS = 20_000;
     private static final int ELEMENT_SAMPLES = 5;
 
     private static final int SLOTS_PER_PIPELINE = 64;
@@ -58,8 +58,8 @@ public record SlotPreflight(
             keys += Arrays.stream(Database.totalCounts(cluster, transfer.source(), transfer.slots()))
                     .sum();
         }
-        boolean all = allKeys || keys <= SAMPLE_KEYS;
-        int keysPerSlot = all ? Integer.MAX_VALUE : 1 + SAMPLE_KEYS / SlotTransfer.count(transfers);
+        boolean all = allKeys || keys <= MAX_SAMPLE_KEYS;
+        int keysPerSlot = all ? Integer.MAX_VALUE : 1 + MAX_SAMPLE_KEYS / SlotTransfer.count(transfers);
         List<BigKey> big = new ArrayList<>();
         Map<String, Long> incomingBytes = new TreeMap<>();
         for (SlotTransfer transfer : transfers) {
@@ -112,7 +112,7 @@ public record SlotPreflight(
         if (view == null) {
             reason = snapshot.errorOf(server)
                     + ": start it with cluster-enabled yes, and with the same credentials as the other nodes";
-        } else if (view.self().slotCount() > 0 || (view.members().size() > 1 && !snapshot.knowsMembers(view))) {
+        } else if (view.self().slotCount() > 0 || (view.members().size() > 1 && !snapshot.listsOtherMembers(view))) {
             reason = server + " belongs to another cluster: name an empty server";
         } else if (view.self().isReplica()) {
             return Optional.of(
@@ -173,7 +173,7 @@ public record SlotPreflight(
     static Optional<PreflightFinding> checkMemory(String target, InfoReply memory, long bytes) {
         long limit = memory.number("maxmemory");
         long free = Math.max(0, limit - memory.number("used_memory"));
-        // MEMORY USAGE leaves out the server's own tables.
+        // Add 25%, because MEMORY USAGE does not include the server's own hash tables.
         return limit == 0 || bytes + bytes / 4 <= free
                 ? Optional.empty()
                 : Optional.of(new PreflightFinding(
@@ -197,8 +197,8 @@ public record SlotPreflight(
                 : Optional.of(new PreflightFinding(
                         PreflightFinding.Level.RISK,
                         "version",
-                        transfer.target() + " runs " + to + ", and may not read the keys of " + transfer.source()
-                                + " with " + from + ": run the same version on both"));
+                        transfer.target() + " runs " + to + ", and might not be able to read the keys of "
+                                + transfer.source() + ", which runs " + from + ": run the same version on both"));
     }
 
     private static String version(ClusterClient cluster, String server) {

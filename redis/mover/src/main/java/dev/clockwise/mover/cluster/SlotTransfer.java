@@ -20,7 +20,7 @@ public record SlotTransfer(String source, String target, List<Integer> slots) {
 
     /** Returns the transfers that turn one cluster topology into another. */
     public static List<SlotTransfer> between(Topology before, Topology after) {
-        return between(table(before), table(after));
+        return between(ownersBySlot(before), ownersBySlot(after));
     }
 
     /** Returns the transfers between two tables of slot owners. */
@@ -39,7 +39,7 @@ public record SlotTransfer(String source, String target, List<Integer> slots) {
     }
 
     /** Returns the owner id of each slot, or {@code none} for an unassigned slot. */
-    static List<String> table(Topology topology) {
+    static List<String> ownersBySlot(Topology topology) {
         String[] owners = new String[ClusterView.SLOTS];
         Arrays.fill(owners, "none");
         topology.nodes().forEach(node -> node.points().forEach(slot -> owners[(int) slot.low()] = node.id()));

@@ -62,7 +62,8 @@ public record WeightChange(Map<String, BigDecimal> added, List<String> removed, 
         before.nodes().forEach(node -> nodes.put(node.id(), node));
         removed.stream().map(ids).forEach(nodes::remove);
         weights.forEach((server, weight) -> {
-            // A drained primary may have become a replica by itself.
+            // Accept weight 0 for a server that is not a primary, because a drained primary can become a replica
+            // automatically.
             if (nodes.computeIfPresent(ids.apply(server), (id, node) -> node.withWeight(weight)) == null
                     && weight.signum() > 0) {
                 throw new IllegalArgumentException(

@@ -22,9 +22,9 @@ final class BatchSizer {
     private static final int MAX_GROWTH_FACTOR = 3;
     private static final int MAX_MICROS = 3_000;
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final CopyConnection server;
-    private final long delayNanos;
+    private final long allowedDelayNanos;
     private final int initialMicros;
     private final int minMicros;
 
@@ -32,10 +32,10 @@ final class BatchSizer {
     private double baselineNanos = Double.MAX_VALUE;
     private long batches;
 
-    BatchSizer(NodeClientFactory nodes, CopyConnection server, Throttle throttle) {
-        this.nodes = nodes;
+    BatchSizer(NodeClientFactory clientFactory, CopyConnection server, Throttle throttle) {
+        this.clientFactory = clientFactory;
         this.server = server;
-        this.delayNanos = throttle.delay().toNanos();
+        this.allowedDelayNanos = throttle.delay().toNanos();
         this.initialMicros = initialBatchMicros(throttle);
         this.minMicros = initialMicros / 2;
 
@@ -63,19 +63,20 @@ final class BatchSizer {
     }
 
     private CompletableFuture<Long> ping() {
-        long startNanos = nodes.nanoTime();
-        return server.execute("PING").thenApply(pong -> nodes.nanoTime() - startNanos);
+        long startNanos = clientFactory.nanoTime();
+        return server.execute("PING").thenApply(pong -> clientFactory.nanoTime() - startNanos);
     }
 
     /**
-     * Records the idle latency. It can at most double per sample, so that one slow PING does not permit long batches.
+     * Records the idle latency. The recorded value can at most double per sample, so that one slow PING does not permit
+     * long batches.
      */
     void recordBaseline(long nanos) {
         baselineNanos = Math.min((double) nanos, 2 * baselineNanos + 1);
     }
 
     void recordBatchLatency(long nanos) {
-        sizeMicros *= nanos - baselineNanos > delayNanos ? SHRINK_FACTOR : GROW_FACTOR;
+        sizeMicros *= nanos - baselineNanos > allowedDelayNanos ? SHRINK_FACTOR : GROW_FACTOR;
         sizeMicros = Math.max(minMicros, Math.min(sizeMicros, Math.min(MAX_MICROS, initialMicros * MAX_GROWTH_FACTOR)));
     }
 

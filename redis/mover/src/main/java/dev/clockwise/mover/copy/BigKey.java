@@ -55,10 +55,10 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
                         () -> !remaining.isEmpty(),
                         () -> KeySnapshot.readSizes(
                                         server, KeySnapshot.first(remaining, KeySnapshot.maxKeysFor(micros)), micros)
-                                .thenAccept(readings -> readings.forEach(reading -> {
+                                .thenAccept(snapshots -> snapshots.forEach(snapshot -> {
                                     remaining.remove();
-                                    if (reading.big() != null) {
-                                        big.add(reading.big());
+                                    if (snapshot.big() != null) {
+                                        big.add(snapshot.big());
                                     }
                                 })))
                 .thenApply(ignored -> big);

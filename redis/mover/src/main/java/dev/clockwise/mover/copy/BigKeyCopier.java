@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Copies the big keys of one source in chunks. A chunked copy is valid only if the key did not change while it was
- * read; otherwise the key remains stale.
+ * Copies the big keys of one source in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
+ * only if the key did not change while it was read.
  */
 final class BigKeyCopier {
     /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */
@@ -60,7 +60,7 @@ final class BigKeyCopier {
         }
     }
 
-    /** Removes a key that is now small or missing, and returns whether it was big. */
+    /** Stops tracking a key that is now small or missing, and returns whether it was tracked as big. */
     boolean remove(Key key) {
         stale.remove(key);
         return entries.remove(key) != null;
@@ -94,7 +94,7 @@ final class BigKeyCopier {
         return copyStale(Integer.MAX_VALUE);
     }
 
-    /** Copies the given keys if they are stale or dirty. */
+    /** Copies the given keys if they are stale or have been modified since they were copied. */
     CompletableFuture<Void> copyChanged(Set<Key> keys) {
         return sequentially(
                 keys,

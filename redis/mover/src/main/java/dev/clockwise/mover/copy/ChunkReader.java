@@ -23,7 +23,7 @@ abstract class ChunkReader {
 
     final CopyConnection server;
     final Key key;
-    final Digest content = new Digest();
+    final Digest contentDigest = new Digest();
     private final String type;
     private final long bytesPerElement;
     private boolean more = true;
@@ -79,7 +79,7 @@ abstract class ChunkReader {
             return reply;
         }
         if (Stream.of("WRONGTYPE", "NOGROUP", "ERR no such key").noneMatch(error.text()::startsWith)) {
-            throw server.errorException(name, error.text());
+            throw server.toException(name, error.text());
         }
         markInconsistent();
         return new Value.Nothing();
@@ -107,10 +107,10 @@ abstract class ChunkReader {
     }
 
     final long digest() {
-        return content.sum() + groupsDigest();
+        return contentDigest.sum() + groupsDigest();
     }
 
-    /** Returns the digest of a stream's consumer groups, which can change without an invalidation. */
+    /** Returns the digest of a stream's consumer groups, which can change without a CLIENT TRACKING invalidation. */
     long groupsDigest() {
         return 0;
     }
@@ -151,7 +151,7 @@ abstract class ChunkReader {
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
             return query("GETRANGE", key, offset, offset + CHUNK_BYTES - 1).thenApply(chunk -> {
-                content.add(offset, chunk);
+                contentDigest.add(offset, chunk);
                 offset += CHUNK_BYTES;
                 setFinished(toArgument(chunk).length < CHUNK_BYTES);
                 return appendCommand("APPEND", List.of(chunk));
@@ -181,7 +181,7 @@ abstract class ChunkReader {
         }
 
         private List<byte[][]> items(List<Value> items) {
-            items.forEach(item -> content.add(rank++, item));
+            items.forEach(item -> contentDigest.add(rank++, item));
             return appendCommand("RPUSH", items);
         }
 
@@ -190,7 +190,7 @@ abstract class ChunkReader {
             for (int i = 0; i < flat.size(); i += 2) {
                 // Normalize the score: server versions format it differently, and some drop the sign of zero.
                 double score = Double.parseDouble(flat.get(i + 1).toString().replace("inf", "Infinity")) + 0.0;
-                content.add(flat.get(i), Double.doubleToLongBits(score));
+                contentDigest.add(flat.get(i), Double.doubleToLongBits(score));
 
                 rank++;
             }
@@ -222,7 +222,7 @@ abstract class ChunkReader {
                 List<Value> found = cursor.advance(page);
                 setFinished(!cursor.hasNext());
                 if (set) {
-                    found.forEach(content::add);
+                    found.forEach(contentDigest::add);
                     return completedFuture(appendCommand("SADD", found));
                 }
                 return fields(found);
@@ -233,14 +233,14 @@ abstract class ChunkReader {
             List<Value> names = new ArrayList<>();
             for (int i = 0; i < flat.size(); i += 2) {
                 names.add(flat.get(i));
-                content.add(flat.get(i), flat.get(i + 1));
+                contentDigest.add(flat.get(i), flat.get(i + 1));
             }
             return expiries(names).thenApply(expiries -> {
                 List<byte[][]> commands = appendCommand("HSET", flat);
                 for (int i = 0; i < expiries.size(); i++) {
                     long expiry = numberOf(expiries.get(i));
                     if (expiry >= 0) {
-                        content.add(names.get(i));
+                        contentDigest.add(names.get(i));
                         firstExpiry = Math.min(firstExpiry, expiry);
                         commands.add(command("HPEXPIREAT", key, expiry + clockOffsetMillis, "FIELDS", 1, names.get(i)));
                     } else if (expiry != -1) {

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The bounds of how far a target's clock is ahead of a source's. */
 record ClockSkew(long minMillis, long maxMillis) {
-    /** Allows for clock drift, and for Redis 6.2, where an absolute expiry takes two commands to read. */
+    /** Extra tolerance for clock drift, and for Redis 6.2, which needs two commands to read an absolute expiry. */
     private static final long SLACK_MILLIS = 1_000;
 
     /** Measures twice and keeps the tighter result, because one reply may be delayed. */

@@ -36,13 +36,15 @@ import java.util.stream.Collectors;
  * attempt needs a new copier, and must first kill the old copier's connections.
  */
 public final class Copier implements AutoCloseable {
-    /** The target duration of the final copy, during which clients are held. */
+    /** The desired duration of the final copy, during which commands on moving keys are paused. */
     private static final long TARGET_FINAL_COPY_NANOS = 5_000_000;
 
-    /** Maximum total time for copying big keys during the hold. Above it, they need a separate write pause. */
+    /**
+     * Maximum total time for copying big keys during the hold. Keys that would take longer need a separate write pause.
+     */
     private static final long MAX_BIG_COPY_IN_HOLD_NANOS = 10_000_000;
 
-    /** Catch-up stops when the dirty keys fit in one batch. */
+    /** Number of dirty keys that fit in one batch. Catch-up stops once no more than this remain. */
     private static final int SINGLE_BATCH_KEYS = 32;
 
     private static final int SOURCE_SAMPLE_KEYS = 125;
@@ -52,10 +54,10 @@ public final class Copier implements AutoCloseable {
     private static final int MAX_PAUSED_ATTEMPTS = 10;
     private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-    /** Limits the unexpected target keys that are kept for verification. */
-    private static final int MAX_UNEXPECTED = 1_000;
+    /** Maximum number of unexpected target keys that are kept for verification. */
+    private static final int MAX_UNEXPECTED_KEYS = 1_000;
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final MovingKeys moving;
     private final Throttle throttle;
     private final AbortSignal abortSignal = new AbortSignal();
@@ -81,25 +83,43 @@ public final class Copier implements AutoCloseable {
      * @param targets one node for each server that may receive keys; they must not have any moving keys yet
      */
     public Copier(
-            NodeClientFactory nodes, MovingKeys moving, List<Node> sources, List<Node> targets, Throttle throttle) {
-        this(nodes, moving, sources, targets, throttle, Runtime.getRuntime().maxMemory() / 2);
+            NodeClientFactory clientFactory,
+            MovingKeys moving,
+            List<Node> sources,
+            List<Node> targets,
+            Throttle throttle) {
+        this(
+                clientFactory,
+                moving,
+                sources,
+                targets,
+                throttle,
+                Runtime.getRuntime().maxMemory() / 2);
     }
 
     Copier(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             MovingKeys moving,
             List<Node> sources,
             List<Node> targets,
             Throttle throttle,
             long memoryBytes) {
-        this.nodes = nodes;
+        this.clientFactory = clientFactory;
         this.moving = moving;
         this.throttle = throttle;
-        this.rateLimiter = new CopyRateLimiter(nodes, throttle);
+        this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         long memoryPerSet = memoryBytes / 2 / Math.max(1, sources.size());
         CopySource.Shared shared = new CopySource.Shared(
-                nodes, moving, this.targets, throttle, rateLimiter, abortSignal, memoryPerSet, this::onProgress);
-        targets.forEach(node -> this.targets.put(MovingKeys.server(node), new CopyTarget(nodes, node, abortSignal)));
+                clientFactory,
+                moving,
+                this.targets,
+                throttle,
+                rateLimiter,
+                abortSignal,
+                memoryPerSet,
+                this::onProgress);
+        targets.forEach(
+                node -> this.targets.put(MovingKeys.server(node), new CopyTarget(clientFactory, node, abortSignal)));
         sources.forEach(node -> this.sources.put(MovingKeys.server(node), new CopySource(shared, node)));
     }
 
@@ -108,10 +128,10 @@ public final class Copier implements AutoCloseable {
         return runStep(() -> forEachSource(CopySource::open)
                 .thenCompose(open -> {
                     boolean caches = sources.values().stream().allMatch(CopySource::isCache);
-                    return concurrently(targets.values(), target -> target.watch(nodes, caches));
+                    return concurrently(targets.values(), target -> target.watch(clientFactory, caches));
                 })
                 .thenCompose(watching -> {
-                    startNanos = nodes.nanoTime();
+                    startNanos = clientFactory.nanoTime();
                     lastReportNanos = startNanos;
                     return runWhileDraining(CopySource::copyAll);
                 })
@@ -131,7 +151,8 @@ public final class Copier implements AutoCloseable {
             working.remove(source);
             return repeatWhile(() -> !working.isEmpty(), () -> {
                 abortSignal.throwIfAborted();
-                return source.copyDirtyIfNearLimit().thenCompose(drained -> nodes.delay(TARGET_FINAL_COPY_NANOS));
+                return source.copyDirtyIfNearLimit()
+                        .thenCompose(drained -> clientFactory.delay(TARGET_FINAL_COPY_NANOS));
             });
         }));
     }
@@ -166,11 +187,11 @@ public final class Copier implements AutoCloseable {
         overrideBatchSize(
                 doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
         long keys = dirtyCount();
-        long start = nodes.nanoTime();
+        long start = clientFactory.nanoTime();
         return forEachSource(CopySource::copyDirty)
                 .thenCompose(small -> {
                     if (keys > SINGLE_BATCH_KEYS) {
-                        nanosPerKey = (nodes.nanoTime() - start) / keys;
+                        nanosPerKey = (clientFactory.nanoTime() - start) / keys;
                     }
                     return forEachSource(source -> source.bigKeys().copyWithinAttemptLimit());
                 })
@@ -213,15 +234,17 @@ public final class Copier implements AutoCloseable {
         }));
     }
 
-    private CompletableFuture<Void> copyBigAt(CopySource source, Set<Key> keys, int tries) {
+    private CompletableFuture<Void> copyBigAt(CopySource source, Set<Key> keys, int remainingAttempts) {
         return source.bigKeys()
                 .copyChanged(keys)
                 .thenCompose(big -> source.syncDirtyKeys())
-                .thenCompose(complete -> tries == 1
+                .thenCompose(complete -> remainingAttempts == 1
                                 || keys.stream()
                                         .noneMatch(key -> source.bigKeys().isBig(key) && source.needsCopy(key))
                         ? done()
-                        : nodes.delay(RETRY_DELAY_NANOS).thenCompose(later -> copyBigAt(source, keys, tries - 1)));
+                        : clientFactory
+                                .delay(RETRY_DELAY_NANOS)
+                                .thenCompose(later -> copyBigAt(source, keys, remainingAttempts - 1)));
     }
 
     /**
@@ -236,13 +259,16 @@ public final class Copier implements AutoCloseable {
                         target -> countAtTarget(target.getKey(), target.getValue(), counted, unexpected))
                 .thenCompose(ignored ->
                         forEachSource(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
-                .thenApply(same -> new VerificationResult(keys(), counted.get(), sampled.get())));
+                .thenApply(same -> new VerificationResult(copiedKeyCount(), counted.get(), sampled.get())));
     }
 
-    /** Scans a target and marks its keys in the sources' ledgers, which avoids a second scan of the sources. */
+    /**
+     * Scans a target and marks each moving key as seen in its source's {@link KeyLedger}, which avoids a second scan of
+     * the sources.
+     */
     private CompletableFuture<Void> countAtTarget(
             String targetServer, CopyTarget target, AtomicLong counted, List<Key> unexpected) {
-        KeyScanner scan = new KeyScanner(nodes, target.server(), throttle);
+        KeyScanner scan = new KeyScanner(clientFactory, target.server(), throttle);
         return repeatWhile(
                 scan::hasMore,
                 () -> scan.next(name -> {
@@ -253,7 +279,7 @@ public final class Copier implements AutoCloseable {
                             && moving.toServer(name).equals(targetServer)) {
                         counted.incrementAndGet();
                         Key key = new Key(name);
-                        if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED) {
+                        if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED_KEYS) {
                             unexpected.add(key);
                         }
                     }
@@ -267,7 +293,7 @@ public final class Copier implements AutoCloseable {
         // Also sample directly from the source, to detect keys that the copier has missed entirely.
         KeyScanner scan = source.newScan();
         return repeatWhile(
-                        () -> scan.hasMore() && scan.seen() < SOURCE_SAMPLE_KEYS,
+                        () -> scan.hasMore() && scan.scannedKeys() < SOURCE_SAMPLE_KEYS,
                         () -> scan.next(name -> {
                             if (source.isMovingOut(name) && !source.bigKeys().isBig(new Key(name))) {
                                 keys.add(new Key(name));
@@ -290,7 +316,7 @@ public final class Copier implements AutoCloseable {
             return forEachSource(
                             source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))
                                     .thenCompose(complete -> source.copyDirty()))
-                    .thenCompose(small -> nanosFor(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
+                    .thenCompose(small -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());
         });
@@ -325,7 +351,7 @@ public final class Copier implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> runStep(Supplier<CompletableFuture<T>> work) {
-        return nodes.runOnEventLoop(() -> done().thenCompose(ignored -> work.get())
+        return clientFactory.runOnEventLoop(() -> done().thenCompose(ignored -> work.get())
                 .handle((result, error) -> {
                     if (error != null) {
                         abortSignal.abort(error);
@@ -333,9 +359,9 @@ public final class Copier implements AutoCloseable {
                     abortSignal.throwIfAborted();
                     overrideBatchSize(0);
                     List<BigKey> big = pendingBigKeys();
-                    dirtyBigKeys = nanosFor(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
+                    dirtyBigKeys = estimateCopyNanos(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
                     finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
-                            + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, nanosFor(big)));
+                            + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, estimateCopyNanos(big)));
                     updateProgress();
                     return result;
                 }));
@@ -353,7 +379,7 @@ public final class Copier implements AutoCloseable {
         sources.values().forEach(source -> source.setMinBatchMicros(micros));
     }
 
-    private long keys() {
+    private long copiedKeyCount() {
         return sources.values().stream()
                 .mapToLong(source -> source.ledger().count())
                 .sum();
@@ -369,12 +395,12 @@ public final class Copier implements AutoCloseable {
                 .toList();
     }
 
-    private static long nanosFor(List<BigKey> keys) {
+    private static long estimateCopyNanos(List<BigKey> keys) {
         return keys.stream().mapToLong(key -> key.copyTime().toNanos()).sum();
     }
 
     private void onProgress() {
-        if (progress.keys() == 0 || nodes.nanoTime() - lastReportNanos >= 2 * RETRY_DELAY_NANOS) {
+        if (progress.keys() == 0 || clientFactory.nanoTime() - lastReportNanos >= 2 * RETRY_DELAY_NANOS) {
             updateProgress();
         }
     }
@@ -384,7 +410,7 @@ public final class Copier implements AutoCloseable {
      * several copies.
      */
     private void updateProgress() {
-        lastReportNanos = nodes.nanoTime();
+        lastReportNanos = clientFactory.nanoTime();
         List<BigKey> big = pendingBigKeys();
         long unread =
                 sources.values().stream().mapToLong(CopySource::unreadKeyCount).sum();
@@ -395,13 +421,13 @@ public final class Copier implements AutoCloseable {
         long scanNanos = Math.max(
                 (long) ((lastReportNanos - startNanos) * remainingScanRatio), rateLimiter.minNanosFor(unread, 0));
         long recopyNanos = Math.max(
-                dirtyCount() * nanosPerKey + nanosFor(big),
+                dirtyCount() * nanosPerKey + estimateCopyNanos(big),
                 rateLimiter.minNanosFor(
                         dirtyCount(), big.stream().mapToLong(BigKey::bytes).sum()));
         progress = new CopyProgress(
-                keys(),
+                copiedKeyCount(),
                 sources.values().stream().mapToLong(CopySource::bytes).sum(),
-                keys() + unread,
+                copiedKeyCount() + unread,
                 dirtyCount() + big.size(),
                 Duration.ofNanos(scanNanos * 3 / 4 + recopyNanos / 2),
                 Duration.ofNanos(scanNanos * 3 / 2 + recopyNanos * 3),

@@ -23,21 +23,22 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
     }
 
     @Override
-    public MoveException errorException(String name, String error) {
-        return error.startsWith("OOM")
+    public MoveException toException(String commandName, String errorReply) {
+        return errorReply.startsWith("OOM")
                 ? new MoveException(this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight")
-                : client.errorException(name, error);
+                : client.toException(commandName, errorReply);
     }
 
     /**
      * Sends periodic PINGs until the copy is aborted, because a server with a {@code timeout} closes idle connections.
      */
-    void keepAlive(NodeClientFactory nodes) {
+    void keepAlive(NodeClientFactory clientFactory) {
         CompletableFuture<?> unused = repeatWhile(
-                () -> true, () -> nodes.delay(KEEPALIVE_INTERVAL_NANOS).thenCompose(idle -> send(command("PING"))));
+                () -> true,
+                () -> clientFactory.delay(KEEPALIVE_INTERVAL_NANOS).thenCompose(idle -> send(command("PING"))));
     }
 
-    /** Returns the server's clock. */
+    /** Returns the server's current time in epoch milliseconds. */
     CompletableFuture<Long> timeMillis() {
         return execute("TIME")
                 .thenApply(time -> numberOf(listOf(time).get(0)) * 1000

@@ -12,15 +12,15 @@ final class CopyRateLimiter {
 
     private static final int BATCHES_PER_SECOND = 20;
 
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Throttle throttle;
     private long nextFreeNanos;
     private boolean disabled;
 
-    CopyRateLimiter(NodeClientFactory nodes, Throttle throttle) {
-        this.nodes = nodes;
+    CopyRateLimiter(NodeClientFactory clientFactory, Throttle throttle) {
+        this.clientFactory = clientFactory;
         this.throttle = throttle;
-        this.nextFreeNanos = nodes.nanoTime();
+        this.nextFreeNanos = clientFactory.nanoTime();
     }
 
     void disable() {
@@ -38,22 +38,22 @@ final class CopyRateLimiter {
     long minNanosFor(long keys, long bytes) {
         return disabled
                 ? 0
-                : Math.max(atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond()));
+                : Math.max(nanosAtRate(keys, throttle.keysPerSecond()), nanosAtRate(bytes, throttle.bytesPerSecond()));
     }
 
-    private static long atRate(long amount, long perSecond) {
+    private static long nanosAtRate(long amount, long perSecond) {
         return perSecond == 0 ? 0 : (long) (1e9 * amount / perSecond);
     }
 
-    /** Charges completed work, and returns a future that completes when the next batch may start. */
+    /** Counts completed work against the rates, and returns a future that completes when the next batch may start. */
     CompletableFuture<Void> acquire(long keys, long bytes) {
         long costNanos = minNanosFor(keys, bytes);
         if (costNanos == 0) {
             return done();
         }
-        long now = nodes.nanoTime();
+        long now = clientFactory.nanoTime();
         long waitNanos = Math.max(nextFreeNanos - now, -MAX_CATCH_UP_NANOS) + costNanos;
         nextFreeNanos = now + waitNanos;
-        return waitNanos > 0 ? nodes.delay(waitNanos) : done();
+        return waitNanos > 0 ? clientFactory.delay(waitNanos) : done();
     }
 }

@@ -21,14 +21,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** Copies the moving keys of one source server. It reads the next batch while the targets write the previous one. */
+/**
+ * Copies the moving keys of one source server. It reads the next batch while the targets write the previous one. A key
+ * that is modified during the copy is dirty, and must be copied again.
+ */
 final class CopySource {
     private static final int SAMPLE_KEYS = 64;
-    private static final int HOLD_SAMPLE_KEYS = 4;
+    private static final int FINAL_SAMPLE_KEYS = 4;
 
     /** The state that all sources of a copy share. {@code memoryPerSet} limits each set of key names, in bytes. */
     record Shared(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             MovingKeys moving,
             Map<String, CopyTarget> targets,
             Throttle throttle,
@@ -52,7 +55,7 @@ final class CopySource {
     private CompletableFuture<Void> pendingWrite = done();
     private boolean cache;
 
-    /** Set once a target has rejected this server's DUMP format. */
+    /** Whether collections are read element by element. Set once a target has rejected this server's DUMP format. */
     private boolean byElements;
 
     private int minBatchMicros;
@@ -64,9 +67,9 @@ final class CopySource {
     CopySource(Shared shared, Node node) {
         this.shared = shared;
         this.address = MovingKeys.server(node);
-        this.server = new CopyConnection(shared.nodes().newClient(node), shared.abortSignal());
+        this.server = new CopyConnection(shared.clientFactory().newClient(node), shared.abortSignal());
         this.dirtyTracker = new DirtyKeyTracker(
-                shared.nodes(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
+                shared.clientFactory(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
         this.ledger = new KeyLedger(shared.memoryPerSet());
@@ -75,11 +78,11 @@ final class CopySource {
     }
 
     KeyScanner newScan() {
-        return new KeyScanner(shared.nodes(), server, shared.throttle());
+        return new KeyScanner(shared.clientFactory(), server, shared.throttle());
     }
 
     BatchSizer newBatchSizer() {
-        return new BatchSizer(shared.nodes(), server, shared.throttle());
+        return new BatchSizer(shared.clientFactory(), server, shared.throttle());
     }
 
     /**
@@ -105,9 +108,9 @@ final class CopySource {
 
     /** Starts tracking writes, and reads the server's key count, eviction policy and clock. */
     CompletableFuture<Void> open() {
-        server.keepAlive(shared.nodes());
+        server.keepAlive(shared.clientFactory());
         return dirtyTracker
-                .start(shared.nodes())
+                .start(shared.clientFactory())
                 .thenCompose(on -> server.execute("DBSIZE").thenAcceptBoth(server.info("memory"), (keys, memory) -> {
                     totalKeys = numberOf(keys);
                     cache = memory.number("maxmemory") != 0
@@ -163,8 +166,8 @@ final class CopySource {
                     CompletableFuture<Void> earlier = pendingWrite;
                     long before = bytes;
                     pendingWrite = store(snapshots, readByElements);
-                    long sent = bytes - before;
-                    return earlier.thenCompose(written -> throttle(snapshots.size(), sent));
+                    long sentBytes = bytes - before;
+                    return earlier.thenCompose(written -> throttle(snapshots.size(), sentBytes));
                 });
     }
 
@@ -231,9 +234,9 @@ final class CopySource {
     }
 
     /** Reports progress and waits for the rate limiter. */
-    CompletableFuture<Void> throttle(long keys, long sent) {
+    CompletableFuture<Void> throttle(long keys, long sentBytes) {
         shared.onProgress().run();
-        return shared.rateLimiter().acquire(keys, sent);
+        return shared.rateLimiter().acquire(keys, sentBytes);
     }
 
     /** Runs a batch of the adaptive size, or of the minimum size if that is larger. */
@@ -255,8 +258,8 @@ final class CopySource {
                         sequentially(streams, bigKeys::recheckConsumerGroups).thenApply(ignored -> streams.size()));
     }
 
-    CompletableFuture<Void> markExpiredDirty(boolean inHold) {
-        return expiries.drainExpired(inHold, dirtyTracker::markDirty);
+    CompletableFuture<Void> markExpiredDirty(boolean duringCutover) {
+        return expiries.drainExpired(duringCutover, dirtyTracker::markDirty);
     }
 
     /** Returns whether a key's copy is known to be out of date. */
@@ -266,23 +269,23 @@ final class CopySource {
 
     /** Starts a small new sample of the keys copied from now on. */
     void resetSample() {
-        sample = new VerificationSample(HOLD_SAMPLE_KEYS);
+        sample = new VerificationSample(FINAL_SAMPLE_KEYS);
     }
 
     /** Returns the estimated number of moving keys that have not been read yet. */
     long unreadKeyCount() {
         return scan.hasMore()
-                ? queue.size() + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.seen()))
+                ? queue.size() + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.scannedKeys()))
                 : 0;
     }
 
     private long unscanned() {
-        return Math.max(0, totalKeys - scan.seen());
+        return Math.max(0, totalKeys - scan.scannedKeys());
     }
 
     /** Returns the ratio of unscanned to scanned keys. */
     double remainingScanRatio() {
-        return scan.hasMore() ? (double) unscanned() / Math.max(1, scan.seen()) : 0;
+        return scan.hasMore() ? (double) unscanned() / Math.max(1, scan.scannedKeys()) : 0;
     }
 
     /** Returns the number of small keys that need to be copied, excluding unread ones. */
@@ -310,7 +313,7 @@ final class CopySource {
         return sample;
     }
 
-    /** Returns whether the server may evict any key. */
+    /** Returns whether the server is a cache: it has a memory limit and an {@code allkeys-*} eviction policy. */
     boolean isCache() {
         return cache;
     }

@@ -24,15 +24,15 @@ final class CopyTarget {
 
     private final CopyConnection server;
     private final CopyConnection tracking;
-    private boolean mayEvict;
+    private boolean evictionsAllowed;
     private boolean isRedis6;
     private long evictedBefore;
     private long evicted;
     private long bytesSinceCheck;
 
-    CopyTarget(NodeClientFactory nodes, Node node, AbortSignal abortSignal) {
-        this.server = new CopyConnection(nodes.newClient(node), abortSignal);
-        this.tracking = DirtyKeyTracker.openTracking(nodes, node, abortSignal, key -> {});
+    CopyTarget(NodeClientFactory clientFactory, Node node, AbortSignal abortSignal) {
+        this.server = new CopyConnection(clientFactory.newClient(node), abortSignal);
+        this.tracking = DirtyKeyTracker.openTracking(clientFactory, node, abortSignal, key -> {});
     }
 
     CopyConnection server() {
@@ -40,10 +40,10 @@ final class CopyTarget {
     }
 
     /** Begins to watch for flushes and evictions. Evictions are allowed only if the keys come from caches. */
-    CompletableFuture<Void> watch(NodeClientFactory nodes, boolean fromCaches) {
-        server.keepAlive(nodes);
-        tracking.keepAlive(nodes);
-        mayEvict = fromCaches;
+    CompletableFuture<Void> watch(NodeClientFactory clientFactory, boolean fromCaches) {
+        server.keepAlive(clientFactory);
+        tracking.keepAlive(clientFactory);
+        evictionsAllowed = fromCaches;
         return tracking.execute("CLIENT", "TRACKING", "ON", "OPTIN")
                 .thenCompose(on -> server.info("server"))
                 .thenAccept(info -> isRedis6 = info.text("redis_version").startsWith("6."))
@@ -111,8 +111,10 @@ final class CopyTarget {
             } else if (unknown && name.equals("HPEXPIREAT")) {
                 failUnsupported(new Key(arguments[1]), "hash with fields that expire");
             } else if (!(unknown
-                    && name.equals("XCFGSET"))) { // XCFGSET only configures a feature that this server lacks
-                throw server.errorException(name, error.text());
+                    && name.equals(
+                            "XCFGSET"))) { // an unknown XCFGSET is ignored, because it only configures a feature that
+                // this server lacks
+                throw server.toException(name, error.text());
             }
         });
     }
@@ -145,7 +147,7 @@ final class CopyTarget {
             // CONFIG RESETSTAT resets the counter.
             evicted += count < evictedBefore ? count : count - evictedBefore;
             evictedBefore = count;
-            if (evicted > 0 && !mayEvict) {
+            if (evicted > 0 && !evictionsAllowed) {
                 throw new MoveException(server + " is full and has evicted " + evicted
                         + " keys: raise its maxmemory, or give it a smaller weight");
             }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Compares the keys of one source with their copies while clients are writing. A mismatch is an error only if the key
- * is not dirty, is not about to expire, and was not evicted.
+ * has not been modified since it was copied, is not about to expire, and was not evicted.
  */
 final class CopyVerifier {
     /** A mismatch. {@code expiry} is the earliest expiry of the key or its fields, by the source's clock. */
@@ -40,7 +40,7 @@ final class CopyVerifier {
         Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
         for (Key key : keys) {
             if (!source.needsCopy(key)) {
-                byTarget.computeIfAbsent(source.target(key), earliest -> new ArrayDeque<>())
+                byTarget.computeIfAbsent(source.target(key), absent -> new ArrayDeque<>())
                         .add(key);
             }
         }
@@ -77,10 +77,10 @@ final class CopyVerifier {
         long expiry = original.isAbsent() ? targetExpiry : sourceExpiry;
         if (!original.type().equals(copy.type())) {
             String difference =
-                    copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has another type";
+                    copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has a different type";
             suspects.add(new Suspect(key, difference, expiry, copy.isAbsent()));
         } else if (Math.abs(sourceExpiry - targetExpiry) > skew.toleranceMillis()) {
-            suspects.add(new Suspect(key, "has another expiry", Long.MAX_VALUE, false));
+            suspects.add(new Suspect(key, "has a different expiry", Long.MAX_VALUE, false));
         } else if (original.big() != null || copy.big() != null || !Arrays.equals(original.value(), copy.value())) {
             // Equal collections can have different dumps.
             return KeySnapshot.readSize(source.server(), key)
@@ -110,8 +110,8 @@ final class CopyVerifier {
                     }
                     long earliest = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
                     return KeySnapshot.readSize(target.server(), key)
-                            .thenAccept(current ->
-                                    suspects.add(new Suspect(key, "has another value", earliest, current.isAbsent())));
+                            .thenAccept(current -> suspects.add(
+                                    new Suspect(key, "has a different value", earliest, current.isAbsent())));
                 });
     }
 
@@ -128,10 +128,10 @@ final class CopyVerifier {
                                     <= now + source.clockSkew(target).toleranceMillis()
                             || (suspect.missing() && target.evicted() > 0));
                     if (!suspects.isEmpty()) {
-                        Suspect earliest = suspects.get(0);
+                        Suspect first = suspects.get(0);
                         throw new MoveException(
-                                "the copy differs from " + source.server() + ": the key \"" + earliest.key() + "\" "
-                                        + earliest.difference()
+                                "the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
+                                        + first.difference()
                                         + " at " + target.server() + " (differences: " + suspects.size()
                                         + "); check that no client writes there without a router");
                     }

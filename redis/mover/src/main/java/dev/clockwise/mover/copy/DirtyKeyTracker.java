@@ -39,22 +39,26 @@ final class DirtyKeyTracker {
             "cmdstat_xdelex");
 
     private final CopyConnection tracking;
-    private final Predicate<byte[]> moves;
+    private final Predicate<byte[]> isMoving;
     private final long maxMemoryBytes;
     private final Set<Key> dirty = new LinkedHashSet<>();
 
-    /** Whether each moving stream has groups. */
+    /** The moving streams, each mapped to whether it has consumer groups. */
     private final Map<Key, Boolean> streams = new LinkedHashMap<>();
 
     private Map<String, String> counters = new TreeMap<>();
     private long memoryBytes;
 
     DirtyKeyTracker(
-            NodeClientFactory nodes, Node node, AbortSignal abortSignal, Predicate<byte[]> moves, long maxMemoryBytes) {
+            NodeClientFactory clientFactory,
+            Node node,
+            AbortSignal abortSignal,
+            Predicate<byte[]> isMoving,
+            long maxMemoryBytes) {
 
-        this.moves = moves;
+        this.isMoving = isMoving;
         this.maxMemoryBytes = maxMemoryBytes;
-        this.tracking = openTracking(nodes, node, abortSignal, this::onInvalidate);
+        this.tracking = openTracking(clientFactory, node, abortSignal, this::onInvalidate);
     }
 
     /**
@@ -62,8 +66,8 @@ final class DirtyKeyTracker {
      * copy.
      */
     static CopyConnection openTracking(
-            NodeClientFactory nodes, Node node, AbortSignal abortSignal, Consumer<byte[]> onInvalidate) {
-        Consumer<Value> pushes = push -> {
+            NodeClientFactory clientFactory, Node node, AbortSignal abortSignal, Consumer<byte[]> onInvalidate) {
+        Consumer<Value> onPush = push -> {
             List<Value> parts = listOf(push);
             if (!parts.get(0).toString().equals("invalidate")) {
                 return;
@@ -74,18 +78,18 @@ final class DirtyKeyTracker {
                 abortSignal.abort(MoveException.retryable(AsyncNodeClient.describe(node) + " was flushed"));
             }
         };
-        Runnable lost = () -> abortSignal.abort(
+        Runnable onConnectionLost = () -> abortSignal.abort(
                 MoveException.retryable("the tracking connection to " + AsyncNodeClient.describe(node) + " was lost"));
-        return new CopyConnection(nodes.newTrackingClient(node, pushes, lost), abortSignal);
+        return new CopyConnection(clientFactory.newTrackingClient(node, onPush, onConnectionLost), abortSignal);
     }
 
-    CompletableFuture<?> start(NodeClientFactory nodes) {
-        tracking.keepAlive(nodes);
+    CompletableFuture<?> start(NodeClientFactory clientFactory) {
+        tracking.keepAlive(clientFactory);
         return tracking.execute("CLIENT", "TRACKING", "ON", "BCAST").thenCompose(on -> readCounters());
     }
 
     private void onInvalidate(byte[] key) {
-        if (!ReservedKeys.contains(key) && moves.test(key)) {
+        if (!ReservedKeys.contains(key) && isMoving.test(key)) {
             markDirty(new Key(key));
         }
     }
@@ -113,7 +117,7 @@ final class DirtyKeyTracker {
         }
     }
 
-    /** Remembers which keys are streams. */
+    /** Records whether a key is a stream. */
     void recordType(KeySnapshot snapshot) {
         if (snapshot.type().startsWith(KeySnapshot.STREAM)) {
             if (streams.put(snapshot.key(), snapshot.type().equals(KeySnapshot.STREAM_WITH_GROUPS)) == null) {

@@ -69,14 +69,14 @@ final class ElementCommands {
      */
     private static void addStreamCommands(Key key, List<Value> parts, List<byte[][]> commands) {
         StreamCommands stream = new StreamCommands(key);
-        commands.addAll(stream.open(fieldsOf(parts.get(0))));
+        commands.addAll(stream.createStream(fieldsOf(parts.get(0))));
         Map<Value, List<Value>> pending = new LinkedHashMap<>();
         for (Value groupParts : parts.subList(2, parts.size())) {
             Function<String, Value> group = fieldsOf(listOf(groupParts).get(0));
-            commands.addAll(stream.group(group, listOf(listOf(groupParts).get(1))));
+            commands.addAll(stream.createGroup(group, listOf(listOf(groupParts).get(1))));
             pending.put(group.apply("name"), listOf(listOf(groupParts).get(2)));
         }
-        commands.addAll(stream.page(listOf(parts.get(1)), pending));
-        commands.addAll(stream.close());
+        commands.addAll(stream.addPage(listOf(parts.get(1)), pending));
+        commands.addAll(stream.restoreCounters());
     }
 }

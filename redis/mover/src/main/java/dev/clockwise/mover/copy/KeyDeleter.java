@@ -26,14 +26,14 @@ public final class KeyDeleter {
     private long removed;
 
     private KeyDeleter(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             AsyncNodeClient client,
             Predicate<byte[]> shouldDelete,
             Throttle throttle,
             LongConsumer progress) {
         this.server = new CopyConnection(client, new AbortSignal());
-        this.batchSizer = new BatchSizer(nodes, server, throttle);
-        this.rateLimiter = new CopyRateLimiter(nodes, throttle);
+        this.batchSizer = new BatchSizer(clientFactory, server, throttle);
+        this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         this.shouldDelete = shouldDelete;
         this.progress = progress;
     }
@@ -44,14 +44,14 @@ public final class KeyDeleter {
      * @param progress called with 0 before each batch and with the number of deleted keys after it; may throw to abort
      */
     public static CompletableFuture<Long> remove(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             AsyncNodeClient client,
             Predicate<byte[]> shouldDelete,
             Throttle throttle,
             LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(nodes, client, shouldDelete, throttle, progress);
-        KeyScanner scan = new KeyScanner(nodes, deleter.server, throttle);
-        return nodes.runOnEventLoop(() -> repeatWhile(scan::hasMore, () -> {
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
+        KeyScanner scan = new KeyScanner(clientFactory, deleter.server, throttle);
+        return clientFactory.runOnEventLoop(() -> repeatWhile(scan::hasMore, () -> {
                     List<byte[]> page = new ArrayList<>();
                     return scan.next(page::add)
                             .thenCompose(read -> deleter.unlink(
@@ -62,14 +62,15 @@ public final class KeyDeleter {
 
     /** Deletes the matching keys among the given ones, without a scan. */
     public static CompletableFuture<Long> remove(
-            NodeClientFactory nodes,
+            NodeClientFactory clientFactory,
             AsyncNodeClient client,
             List<byte[]> keys,
             Predicate<byte[]> shouldDelete,
             Throttle throttle,
             LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(nodes, client, shouldDelete, throttle, progress);
-        return nodes.runOnEventLoop(() -> deleter.unlink(keys.iterator()).thenApply(ignored -> deleter.removed));
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
+        return clientFactory.runOnEventLoop(
+                () -> deleter.unlink(keys.iterator()).thenApply(ignored -> deleter.removed));
     }
 
     private CompletableFuture<Void> unlink(Iterator<byte[]> keys) {

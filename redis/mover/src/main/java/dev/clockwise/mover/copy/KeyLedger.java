@@ -33,7 +33,7 @@ final class KeyLedger {
         this.maxMemoryBytes = maxMemoryBytes;
     }
 
-    private boolean covers(Key key) {
+    private boolean isInSample(Key key) {
         return halvings == 0 || Long.numberOfTrailingZeros(key.sampleHash()) >= halvings;
     }
 
@@ -41,12 +41,12 @@ final class KeyLedger {
         Key key = snapshot.key();
         if (snapshot.isAbsent()) {
             memoryBytes -= keys.remove(key) == null ? 0 : key.memoryBytes();
-        } else if (covers(key) && keys.put(key, new Entry(snapshot.expiry())) == null) {
+        } else if (isInSample(key) && keys.put(key, new Entry(snapshot.expiry())) == null) {
             memoryBytes += key.memoryBytes();
         }
         while (memoryBytes > maxMemoryBytes) {
             halvings++;
-            keys.keySet().removeIf(tracked -> !covers(tracked));
+            keys.keySet().removeIf(tracked -> !isInSample(tracked));
             memoryBytes = keys.keySet().stream().mapToLong(Key::memoryBytes).sum();
         }
     }
@@ -60,7 +60,7 @@ final class KeyLedger {
         if (entry != null) {
             entry.seenOnTarget = true;
         }
-        return entry != null || !covers(key);
+        return entry != null || !isInSample(key);
     }
 
     /** Returns the keys that were not found on their targets, and clears all marks. */
@@ -75,10 +75,13 @@ final class KeyLedger {
         return unseen;
     }
 
-    /** Passes each key that expires before the given source time to a consumer, with its expiry. Takes linear time. */
-    void expiringBefore(long time, BiConsumer<Key, Long> consumer) {
+    /**
+     * Passes each key that expires before the given time (by the source's clock) to a consumer, with its expiry.
+     * Iterates over all keys.
+     */
+    void expiringBefore(long timeMillis, BiConsumer<Key, Long> consumer) {
         keys.forEach((key, entry) -> {
-            if (entry.expiry >= 0 && entry.expiry < time) {
+            if (entry.expiry >= 0 && entry.expiry < timeMillis) {
                 consumer.accept(key, entry.expiry);
             }
         });

@@ -15,19 +15,19 @@ final class KeyScanner {
     private final CopyConnection server;
     private final BatchSizer batchSizer;
     private final ScanCursor cursor = ScanCursor.ofKeys();
-    private long seen;
+    private long scannedKeys;
 
-    KeyScanner(NodeClientFactory nodes, CopyConnection server, Throttle throttle) {
+    KeyScanner(NodeClientFactory clientFactory, CopyConnection server, Throttle throttle) {
         this.server = server;
-        this.batchSizer = new BatchSizer(nodes, server, throttle);
+        this.batchSizer = new BatchSizer(clientFactory, server, throttle);
     }
 
     boolean hasMore() {
         return cursor.hasNext();
     }
 
-    long seen() {
-        return seen;
+    long scannedKeys() {
+        return scannedKeys;
     }
 
     /** Reads one page. A key takes about a microsecond to scan, so the time budget serves as the COUNT. */
@@ -36,7 +36,7 @@ final class KeyScanner {
                 .runBatch(micros -> server.execute(cursor.nextCommand(micros)))
                 .thenAccept(page -> {
                     for (Value key : cursor.advance(page)) {
-                        seen++;
+                        scannedKeys++;
                         if (!ReservedKeys.contains(bytesOf(key))) {
                             keys.accept(bytesOf(key));
                         }

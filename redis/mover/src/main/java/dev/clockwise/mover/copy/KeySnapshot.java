@@ -156,7 +156,10 @@ record KeySnapshot(
         return read(server, keys, budgetMicros, 0, BigKey.THRESHOLD_BYTES);
     }
 
-    /** Reads the size of a key. Any existing key is reported as big. */
+    /**
+     * Reads the size of a key. If the key exists, the result's {@code big} component holds the size, even for a small
+     * key.
+     */
     static CompletableFuture<KeySnapshot> readSize(CopyConnection server, Key key) {
         return read(server, List.of(key), 1, 0, -1).thenApply(snapshots -> snapshots.get(0));
     }

@@ -23,8 +23,8 @@ final class StreamChunkReader extends ChunkReader {
     private static final int ENTRY_COST_FACTOR = 4;
 
     private final boolean withEntries;
-    private final Digest groups = new Digest();
-    private final Digest idmp = new Digest();
+    private final Digest groupsDigest = new Digest();
+    private final Digest idempotencyDigest = new Digest();
     private final List<Value> groupNames = new ArrayList<>();
     private final StreamCommands builder = new StreamCommands(key);
     private @Nullable StreamId lastId;
@@ -46,12 +46,12 @@ final class StreamChunkReader extends ChunkReader {
 
     @Override
     long groupsDigest() {
-        return groups.sum();
+        return groupsDigest.sum();
     }
 
     @Override
     long untrackedDigest() {
-        return groups.sum() + idmp.sum();
+        return groupsDigest.sum() + idempotencyDigest.sum();
     }
 
     @Override
@@ -71,21 +71,22 @@ final class StreamChunkReader extends ChunkReader {
     private void addCounters(Function<String, Value> stream, List<byte[][]> commands) {
         if (!isInconsistent()) {
             lastId = StreamId.parse(stream.apply("last-generated-id"));
-            groups.add(lastId);
-            idmp.add(stream.apply("idmp-duration"), stream.apply("idmp-maxsize"), stream.apply("iids-added"));
-            commands.addAll(builder.open(stream));
+            groupsDigest.add(lastId);
+            idempotencyDigest.add(
+                    stream.apply("idmp-duration"), stream.apply("idmp-maxsize"), stream.apply("iids-added"));
+            commands.addAll(builder.createStream(stream));
         }
     }
 
     private CompletableFuture<Void> readGroup(Function<String, Value> group, List<byte[][]> commands) {
         Value name = group.apply("name");
         groupNames.add(name);
-        groups.add("group", name, group.apply("last-delivered-id"));
+        groupsDigest.add("group", name, group.apply("last-delivered-id"));
         return query("XINFO", "CONSUMERS", key, name).thenAccept(consumers -> {
             listOf(consumers)
-                    .forEach(consumer ->
-                            groups.add("consumer", name, fieldsOf(consumer).apply("name")));
-            commands.addAll(builder.group(group, listOf(consumers)));
+                    .forEach(consumer -> groupsDigest.add(
+                            "consumer", name, fieldsOf(consumer).apply("name")));
+            commands.addAll(builder.createGroup(group, listOf(consumers)));
         });
     }
 
@@ -94,27 +95,27 @@ final class StreamChunkReader extends ChunkReader {
      * covers completely.
      */
     private CompletableFuture<List<byte[][]>> readPage(int count, StreamId last) {
-        List<Value> found = new ArrayList<>();
+        List<Value> entries = new ArrayList<>();
         Map<Value, List<Value>> pending = new LinkedHashMap<>();
         CompletableFuture<Void> range = withEntries
-                ? query("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> found.addAll(listOf(page)))
+                ? query("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> entries.addAll(listOf(page)))
                 : done();
         return range.thenCompose(read -> sequentially(
                         groupNames,
                         group -> query("XPENDING", key, group, from, last, count)
                                 .thenAccept(page -> pending.put(group, listOf(page)))))
                 .thenApply(read -> {
-                    StreamId end = Stream.concat(Stream.of(found), pending.values().stream())
+                    StreamId end = Stream.concat(Stream.of(entries), pending.values().stream())
                             .filter(page -> page.size() == count)
                             .map(page -> StreamId.of(page.get(count - 1)))
                             .min(Comparator.naturalOrder())
                             .orElse(StreamId.LAST);
                     pending.replaceAll((group, page) -> upTo(end, page));
-                    List<byte[][]> commands = build(upTo(end, found), pending);
+                    List<byte[][]> commands = build(upTo(end, entries), pending);
                     from = "(" + end;
                     setFinished(end.equals(StreamId.LAST));
                     if (!hasMore()) {
-                        commands.addAll(builder.close());
+                        commands.addAll(builder.restoreCounters());
                     }
                     return commands;
                 });
@@ -126,12 +127,12 @@ final class StreamChunkReader extends ChunkReader {
                 .toList();
     }
 
-    private List<byte[][]> build(List<Value> found, Map<Value, List<Value>> pending) {
-        found.forEach(
-                entry -> content.add(StreamId.of(entry), listOf(listOf(entry).get(1))));
+    private List<byte[][]> build(List<Value> entries, Map<Value, List<Value>> pending) {
+        entries.forEach(entry ->
+                contentDigest.add(StreamId.of(entry), listOf(listOf(entry).get(1))));
         pending.forEach((group, page) -> page.stream()
                 .map(RespConversions::listOf)
-                .forEach(item -> groups.add(group, item.get(0), item.get(1), item.get(3))));
-        return builder.page(found, pending);
+                .forEach(item -> groupsDigest.add(group, item.get(0), item.get(1), item.get(3))));
+        return builder.addPage(entries, pending);
     }
 }

@@ -21,14 +21,14 @@ final class StreamCommands {
 
     private final Key key;
     private final List<byte[][]> finalCommands = new ArrayList<>();
-    private long entries;
+    private long entryCount;
 
     StreamCommands(Key key) {
         this.key = key;
     }
 
     /** Returns the commands that create the empty stream, given its {@code XINFO STREAM} fields. */
-    List<byte[][]> open(Function<String, Value> stream) {
+    List<byte[][]> createStream(Function<String, Value> stream) {
         finalCommands.add(command(
                 "XSETID",
                 key,
@@ -51,7 +51,7 @@ final class StreamCommands {
     }
 
     /** Returns the commands that create a group, given its {@code XINFO GROUPS} fields and {@code XINFO CONSUMERS}. */
-    List<byte[][]> group(Function<String, Value> group, List<Value> consumers) {
+    List<byte[][]> createGroup(Function<String, Value> group, List<Value> consumers) {
         Value name = group.apply("name");
         Value delivered = group.apply("last-delivered-id");
         finalCommands.add(
@@ -66,30 +66,30 @@ final class StreamCommands {
     /**
      * Returns the commands for one id range, given its {@code XRANGE} reply and each group's {@code XPENDING} reply.
      */
-    List<byte[][]> page(List<Value> found, Map<Value, List<Value>> pending) {
+    List<byte[][]> addPage(List<Value> pageEntries, Map<Value, List<Value>> pending) {
         NavigableMap<StreamId, byte[][]> adds = new TreeMap<>();
-        for (Value entry : found) {
+        for (Value entry : pageEntries) {
             StreamId id = StreamId.of(entry);
             adds.put(id, command("XADD", key, id, listOf(listOf(entry).get(1))));
         }
-        StreamId first = found.isEmpty() ? StreamId.LAST : adds.firstKey();
+        StreamId first = pageEntries.isEmpty() ? StreamId.LAST : adds.firstKey();
         List<byte[][]> claims = new ArrayList<>();
         List<byte[][]> deletes = new ArrayList<>();
         pending.forEach((group, page) -> page.forEach(item -> {
             StreamId id = StreamId.of(item);
             claims.add(claim(group, listOf(item)));
             boolean placeholder = adds.putIfAbsent(id, command("XADD", key, id, "", "")) == null;
-            if (placeholder && (entries > 0 || id.compareTo(first) > 0)) {
+            if (placeholder && (entryCount > 0 || id.compareTo(first) > 0)) {
                 deletes.add(command("XDEL", key, id));
             }
         }));
-        entries += found.size();
+        entryCount += pageEntries.size();
         List<byte[][]> commands = new ArrayList<>(adds.values());
         commands.addAll(claims);
         commands.addAll(deletes);
-        if (adds.size() > found.size() + deletes.size()) {
+        if (adds.size() > pageEntries.size() + deletes.size()) {
             // Placeholders before the first entry are trimmed, because XDEL would change the stream's counters.
-            commands.add(command("XTRIM", key, "MAXLEN", entries));
+            commands.add(command("XTRIM", key, "MAXLEN", entryCount));
         }
         return commands;
     }
@@ -104,7 +104,7 @@ final class StreamCommands {
     }
 
     /** Returns the commands that restore the counters after the last page. */
-    List<byte[][]> close() {
+    List<byte[][]> restoreCounters() {
         return finalCommands;
     }
 }

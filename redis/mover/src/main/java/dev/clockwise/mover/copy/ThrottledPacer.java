@@ -14,8 +14,8 @@ public final class ThrottledPacer implements Resync.Pacer {
     private final int pageSize;
 
     /** Creates a pacer that all sources share. */
-    public ThrottledPacer(NodeClientFactory nodes, Throttle throttle) {
-        this.rateLimiter = new CopyRateLimiter(nodes, throttle);
+    public ThrottledPacer(NodeClientFactory clientFactory, Throttle throttle) {
+        this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         this.pageSize = rateLimiter.limitBatch(1 + BatchSizer.initialBatchMicros(throttle) / MICROS_PER_KEY);
     }
 

@@ -26,9 +26,12 @@ public record ValueDigest(String type, boolean expires, long digest) {
         return type.equals("none");
     }
 
-    /** Returns whether all values are known to be equal. */
-    public static boolean allEqual(List<ValueDigest> all) {
-        return all.stream().allMatch(item -> !item.type.isEmpty() && item.equals(all.get(0)));
+    /**
+     * Returns whether all digests are equal and none was skipped as too big. For digests from {@link #readByElements},
+     * module values are compared only by type and by whether they expire.
+     */
+    public static boolean allEqual(List<ValueDigest> digests) {
+        return digests.stream().allMatch(item -> !item.type.isEmpty() && item.equals(digests.get(0)));
     }
 
     /**

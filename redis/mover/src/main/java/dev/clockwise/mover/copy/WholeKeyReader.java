@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies a big key with a single DUMP and RESTORE, which is exact but blocks both servers.
  *
- * <p>A stream's consumer groups can change without an invalidation, so their digest is read before and after the DUMP.
+ * <p>A stream's consumer groups can change without a CLIENT TRACKING invalidation, so their digest is read before and
+ * after the DUMP.
  */
 final class WholeKeyReader extends ChunkReader {
     private final long bytes;

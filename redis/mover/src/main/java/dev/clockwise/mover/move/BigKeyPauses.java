@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pauses writes to big keys that keep changing, so that they can be copied. A pause normally lasts until the cutover,
- * so it is released if the other keys do not catch up soon after the copy.
+ * Pauses writes to big keys that keep changing, so that they can be copied. A pause normally lasts until the cutover.
+ * To keep it short, the pause is released early if copying the changes to the other keys takes too long.
  */
 final class BigKeyPauses {
 
@@ -72,8 +72,8 @@ final class BigKeyPauses {
     }
 
     /**
-     * Selects the largest keys. Much smaller ones are paused later, so that their writes do not wait for the largest
-     * copy.
+     * Selects the keys that take longest to copy. Much faster keys are paused later, so that their writes do not wait
+     * for the slowest copy.
      */
     private static List<BigKey> slowest(List<BigKey> keys) {
         Duration threshold = Collections.max(keys, Comparator.comparing(BigKey::copyTime))

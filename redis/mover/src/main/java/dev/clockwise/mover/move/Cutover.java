@@ -43,8 +43,8 @@ final class Cutover {
     }
 
     /**
-     * Publishes the start of an attempt (rule M1 in docs/design/resharding.md). A retry backs off only afterward,
-     * because publishing ends any previous hold.
+     * Publishes the start of an attempt (rule M1 in docs/design/resharding.md). On a retry, the backoff comes after the
+     * publish, because publishing ends any hold left by the previous attempt.
      */
     static Revision begin(MoveJob job, Revision copying) {
         Revision started = job.publisher().publish(copying);
@@ -55,7 +55,7 @@ final class Cutover {
     /** Returns true after the cutover, or false if all {@link #MAX_HOLDS} holds were released. */
     boolean run(Copy copy) {
         MovePublisher publisher = job.publisher();
-        for (int hold = 1; hold <= MAX_HOLDS; hold++) {
+        for (int holdNumber = 1; holdNumber <= MAX_HOLDS; holdNumber++) {
             Duration expected = copy.catchUp();
             job.stats().beginStep(Step.HOLD);
             Revision holding = publisher.publish(publisher
@@ -66,18 +66,21 @@ final class Cutover {
                 copy.release(holding);
                 barrier.requireRouters(publisher.lastPublished().version());
                 job.stats().reportNotice("a hold was released because a router received it late: retrying");
-            } else if (copy.complete(holding, expected.plus(gracePeriod(hold)))) {
+            } else if (copy.complete(holding, expected.plus(gracePeriod(holdNumber)))) {
                 servers.announceCutover(holding.version());
                 job.stats().beginStep(Step.SWITCH);
-                publisher.publishCutover(); // nothing may be written to the targets after this (rule M8)
+                publisher.publishCutover(); // the mover must not write to the targets after this (rule M8)
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns the extra time allowed for a hold: by default, 250 ms multiplied by the attempt number. */
-    private Duration gracePeriod(int hold) {
-        return job.options().maxHold().multipliedBy(hold).dividedBy(12);
+    /**
+     * Returns the extra time allowed for a hold: by default, 250 ms for the first hold, 500 ms for the second, and so
+     * on.
+     */
+    private Duration gracePeriod(int holdNumber) {
+        return job.options().maxHold().multipliedBy(holdNumber).dividedBy(12);
     }
 }

@@ -198,13 +198,16 @@ final class FenceBarrier {
     }
 
     /** Kills the matching connections and returns their names. */
-    private Set<String> kill(List<Client> clients, Predicate<Client> late) {
-        List<Client> outdated = clients.stream().filter(late).toList();
+    private Set<String> kill(List<Client> clients, Predicate<Client> shouldKill) {
+        List<Client> outdated = clients.stream().filter(shouldKill).toList();
         waiter.awaitAll(outdated, client -> client.server().execute("CLIENT", "KILL", "ID", client.id()));
         return names(outdated);
     }
 
-    /** Rejects a router whose version is ahead of the store, because it would appear to confirm every hold. */
+    /**
+     * Fails if a router's version is ahead of the topology store, because that router would appear to confirm every
+     * hold.
+     */
     private void requireSameDocument(Client router) {
         if (router.version() > publisher.lastPublished().version()) {
             publisher.read();
@@ -220,7 +223,8 @@ final class FenceBarrier {
         for (int i = 0; i < connections.size(); i++) {
             for (ClientEntry entry : lists.get(i)) {
                 ClientName name = entry.name();
-                // Connections for subscriptions and router presence have no version, and access no keys.
+                // Skip connections without a version: they only serve subscriptions or announce a router's topology,
+                // and access no keys.
                 if (name.hasVersion()) {
                     clients.add(
                             new Client(connections.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));

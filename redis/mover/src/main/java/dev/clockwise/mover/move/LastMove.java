@@ -73,9 +73,9 @@ public record LastMove(
         List<Node> sources = Participants.of(MovingKeys.of(before, after).withCopies(copiesBefore, copiesAfter))
                 .excludingOutOfSync(current)
                 .sources();
-        try (NodeClientFactory nodes = NodeClientFactory.open(sources, current.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(sources, current.version(), options)) {
             List<CompletableFuture<Long>> fences = sources.stream()
-                    .map(node -> nodes.newClient(node).readFence().exceptionally(unreachable -> -1L))
+                    .map(node -> clientFactory.newClient(node).readFence().exceptionally(unreachable -> -1L))
                     .toList();
             return fences.stream()
                     .map(CompletableFuture::join)

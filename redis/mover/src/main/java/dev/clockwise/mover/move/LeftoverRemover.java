@@ -70,9 +70,12 @@ final class LeftoverRemover {
         this.leaving = afterCutover ? moving : moving.reversed();
     }
 
-    /** Deletes the originals after a cutover. If the key names are unknown, the targets first persist their data. */
-    static void removeOriginals(MoveJob job, Revision hold, KnownKeys known) {
-        new LeftoverRemover(job, hold, true).remove(known, fence -> true, Trust.of(hold.topology()));
+    /**
+     * Deletes the originals after a cutover. If the key names are unknown and the keys are not replicated, first waits
+     * for the targets to persist their data.
+     */
+    static void removeOriginals(MoveJob job, Revision holdRevision, KnownKeys known) {
+        new LeftoverRemover(job, holdRevision, true).remove(known, fence -> true, Trust.of(holdRevision.topology()));
     }
 
     /**
@@ -82,7 +85,7 @@ final class LeftoverRemover {
      */
     static void removeCopies(MoveJob job, Revision lastMoveRevision) {
         LongPredicate copiedTo =
-                fence -> job.stats().hasTouchedServers() || NodeClientFactory.wasFencedByMove(job.source(), fence);
+                fence -> job.stats().hasModifiedServers() || NodeClientFactory.wasFencedByMove(job.source(), fence);
         new LeftoverRemover(job, lastMoveRevision, false)
                 .remove(
                         KnownKeys.NONE,
@@ -136,8 +139,8 @@ final class LeftoverRemover {
                 new Attempt(servers, stable, trust, tries == MAX_ATTEMPTS).run(known, unfinished);
                 return;
             } catch (MoveException e) {
-                // Routers publish a version for each step of a failover or rejoin. An interruption by one of those does
-                // not count as a failed attempt.
+                // Routers publish a version for each step of a failover or rejoin. An attempt that such a version
+                // interrupts does not count as failed.
                 boolean superseded = stable.replication().isPresent()
                         && !publisher.isCurrent(stable)
                         && !waiter.isStopped()
@@ -172,14 +175,14 @@ final class LeftoverRemover {
             List<AsyncNodeClient> sources = servers.sources().stream()
                     .filter(client -> isReachable(client) && needsCleanup(client, unfinished))
                     .toList();
-            boolean onlyCopies = afterCutover && leaving.copiesAfter() == 1;
+            boolean ownersHaveOnlyCopy = afterCutover && leaving.copiesAfter() == 1;
             // Check for data loss first, so that an operator sees it before using --force for another reason.
-            if (onlyCopies && !(sources.isEmpty() && skipReasons.isEmpty())) {
-                requireSafeCopy();
+            if (ownersHaveOnlyCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
+                requireOwnersIntact();
             }
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
-                if (onlyCopies && known.equals(KnownKeys.NONE)) {
+                if (ownersHaveOnlyCopy && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());
                 }
@@ -247,7 +250,7 @@ final class LeftoverRemover {
          * Verifies that each new owner still has the fence that was set for the cutover. A restart or flush invalidates
          * that fence, and a rewritten fence has a later version.
          */
-        private void requireSafeCopy() {
+        private void requireOwnersIntact() {
             firstUnreachableOwner().ifPresent(failure -> {
                 job.stats().keepOriginals();
                 throw failure;

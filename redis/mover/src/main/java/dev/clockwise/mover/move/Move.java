@@ -46,7 +46,7 @@ final class Move implements Cutover.Copy {
         this.servers = servers;
         this.barrier = new FenceBarrier(job, servers);
         this.copier = new Copier(
-                servers.nodes(),
+                servers.clientFactory(),
                 moving,
                 servers.participants().sources(),
                 servers.participants().targets(),
@@ -55,8 +55,8 @@ final class Move implements Cutover.Copy {
     }
 
     /**
-     * Publishes the start of the move and acts only under that version (rule M1 in docs/design/resharding.md). Returns
-     * after the cutover.
+     * Runs one attempt, and returns after the cutover. The attempt first publishes its start, and opens its connections
+     * with that version (rule M1 in docs/design/resharding.md).
      */
     static KnownKeys attempt(MoveJob job, Revision current, MovingKeys moving) {
         Participants participants = Participants.of(moving);
@@ -175,7 +175,7 @@ final class Move implements Cutover.Copy {
     private void reportBigKeys() {
         copier.takeNewBigKeys(big -> {
             hasBigKeys = true;
-            job.options().progress().onBigKey(big);
+            job.options().listener().onBigKey(big);
         });
     }
 

@@ -23,28 +23,29 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * One connection to each server of a move. The connections are opened at the start and kept open, because during the
- * cutover the servers reject new connections that have the move's starting version.
+ * One connection to each server of a move. The connections are opened at the start and kept open, because they cannot
+ * be reopened later: each is tied to the topology version at which the move started, and the cutover raises the
+ * servers' minimum version for new connections.
  */
 final class MoveConnections implements AutoCloseable {
     private final MoveJob job;
-    private final NodeClientFactory nodes;
+    private final NodeClientFactory clientFactory;
     private final Participants participants;
     private final Map<String, AsyncNodeClient> clients = new LinkedHashMap<>();
 
     MoveConnections(MoveJob job, Revision revision, Participants participants) {
         this.job = job;
-        this.nodes = job.newClientFactory(revision);
+        this.clientFactory = job.newClientFactory(revision);
         this.participants = participants;
-        participants.all().forEach(node -> clients.put(MovingKeys.server(node), nodes.newClient(node)));
+        participants.all().forEach(node -> clients.put(MovingKeys.server(node), clientFactory.newClient(node)));
     }
 
     Participants participants() {
         return participants;
     }
 
-    NodeClientFactory nodes() {
-        return nodes;
+    NodeClientFactory clientFactory() {
+        return clientFactory;
     }
 
     List<AsyncNodeClient> all() {
@@ -107,22 +108,22 @@ final class MoveConnections implements AutoCloseable {
      * Deletes the keys that a move takes off the given servers. Other keys, including stray ones, are kept.
      *
      * @param revision deletion stops as soon as a newer revision is seen
-     * @param deleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
+     * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
      */
     void deleteLeavingKeys(
             List<AsyncNodeClient> subset,
             MovingKeys leaving,
             KnownKeys known,
             Revision revision,
-            LongConsumer deleted) {
+            LongConsumer onDeleted) {
         job.waiter().awaitAll(subset, client -> {
             String server = MovingKeys.server(client.node());
             Predicate<byte[]> shouldDelete =
                     key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
             Throttle throttle = job.options().throttle();
             return known.movedFrom(client.node())
-                    .map(keys -> KeyDeleter.remove(nodes, client, keys, shouldDelete, throttle, deleted))
-                    .orElseGet(() -> KeyDeleter.remove(nodes, client, shouldDelete, throttle, deleted));
+                    .map(keys -> KeyDeleter.remove(clientFactory, client, keys, shouldDelete, throttle, onDeleted))
+                    .orElseGet(() -> KeyDeleter.remove(clientFactory, client, shouldDelete, throttle, onDeleted));
         });
         job.publisher().requireCurrent(revision);
     }
@@ -146,6 +147,6 @@ final class MoveConnections implements AutoCloseable {
     @Override
     public void close() {
         job.waiter().setPeriodicTask(() -> {});
-        job.waiter().awaitIgnoringStop(nodes.abort());
+        job.waiter().awaitIgnoringStop(clientFactory.abort());
     }
 }

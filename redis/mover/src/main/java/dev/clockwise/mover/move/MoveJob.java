@@ -17,7 +17,7 @@ record MoveJob(
         MovePublisher publisher) {
 
     static MoveJob of(TopologySource source, Environment environment, MoveOptions options, MoveWaiter waiter) {
-        MoveStats stats = new MoveStats(options.progress(), waiter);
+        MoveStats stats = new MoveStats(options.listener(), waiter);
         return new MoveJob(
                 source,
                 environment,
@@ -28,8 +28,8 @@ record MoveJob(
     }
 
     /**
-     * Returns the deadline for a pause of client commands that starts now and needs the given time. Routers may abort
-     * the move after the deadline.
+     * Returns the deadline for a pause of client commands that starts now and is expected to last for {@code work}.
+     * After the deadline, any router is allowed to abort the move.
      */
     Instant deadlineFor(Duration work) {
         return waiter.now().plusMillis(work.plus(options.maxHold()).toMillis());
@@ -40,6 +40,6 @@ record MoveJob(
     }
 
     NodeClientFactory newClientFactory(Revision revision) {
-        return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodes());
+        return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodeOptions());
     }
 }

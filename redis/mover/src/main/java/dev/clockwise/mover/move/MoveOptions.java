@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
  *
  * @param command the command line recorded in the topology history
  * @param throttle the load limits for copying and deleting
- * @param nodes customizes the connection options
- * @param progress the progress listener
+ * @param nodeOptions customizes the connection options
+ * @param listener the progress listener
  * @param routerTimeout how long a hold (the pause of commands at cutover) waits for a slow router ({@code --patience});
  *     the hold's deadline is three times this timeout, and at least 3 s
  * @param forced whether to continue if a lagging router would be locked out or a target cannot persist its keys
@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 public record MoveOptions(
         String command,
         Throttle throttle,
-        UnaryOperator<NodeOptions> nodes,
-        MoveListener progress,
+        UnaryOperator<NodeOptions> nodeOptions,
+        MoveListener listener,
         Duration routerTimeout,
         boolean forced,
         boolean waitsForPersistence) {
@@ -29,31 +29,37 @@ public record MoveOptions(
     /** Returns options with the default throttle, no listener, and a router timeout of one second. */
     public static MoveOptions of(String command) {
         return new MoveOptions(
-                command, Throttle.DEFAULT, nodes -> nodes, new MoveListener() {}, Duration.ofSeconds(1), false, true);
+                command,
+                Throttle.DEFAULT,
+                nodeOptions -> nodeOptions,
+                new MoveListener() {},
+                Duration.ofSeconds(1),
+                false,
+                true);
     }
 
-    public MoveOptions withThrottle(Throttle other) {
-        return new MoveOptions(command, other, nodes, progress, routerTimeout, forced, waitsForPersistence);
+    public MoveOptions withThrottle(Throttle value) {
+        return new MoveOptions(command, value, nodeOptions, listener, routerTimeout, forced, waitsForPersistence);
     }
 
-    public MoveOptions withNodes(UnaryOperator<NodeOptions> other) {
-        return new MoveOptions(command, throttle, other, progress, routerTimeout, forced, waitsForPersistence);
+    public MoveOptions withNodeOptions(UnaryOperator<NodeOptions> value) {
+        return new MoveOptions(command, throttle, value, listener, routerTimeout, forced, waitsForPersistence);
     }
 
-    public MoveOptions withProgress(MoveListener other) {
-        return new MoveOptions(command, throttle, nodes, other, routerTimeout, forced, waitsForPersistence);
+    public MoveOptions withListener(MoveListener value) {
+        return new MoveOptions(command, throttle, nodeOptions, value, routerTimeout, forced, waitsForPersistence);
     }
 
-    public MoveOptions withRouterTimeout(Duration other) {
-        return new MoveOptions(command, throttle, nodes, progress, other, forced, waitsForPersistence);
+    public MoveOptions withRouterTimeout(Duration value) {
+        return new MoveOptions(command, throttle, nodeOptions, listener, value, forced, waitsForPersistence);
     }
 
-    public MoveOptions withForce(boolean other) {
-        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, other, waitsForPersistence);
+    public MoveOptions withForce(boolean value) {
+        return new MoveOptions(command, throttle, nodeOptions, listener, routerTimeout, value, waitsForPersistence);
     }
 
-    public MoveOptions withSaving(boolean other) {
-        return new MoveOptions(command, throttle, nodes, progress, routerTimeout, forced, other);
+    public MoveOptions withWaitForPersistence(boolean value) {
+        return new MoveOptions(command, throttle, nodeOptions, listener, routerTimeout, forced, value);
     }
 
     /** Returns the time after which any router may abort a hold. */

@@ -67,8 +67,8 @@ final class MovePublisher {
             throw MoveException.retryable(describeChange(e.actual()));
         } catch (DocumentException e) {
             sent.add(next);
-            // Another mover could publish an identical copying revision, but not an identical hold (pause of commands)
-            // or final revision.
+            // The write may have been applied anyway. Reading it back proves that only for a hold (pause of commands)
+            // or a final revision, because another mover could publish an identical copying revision.
             boolean uniqueToThisMover = next.deadline().isPresent() || next.state() == Revision.State.PLAIN;
             if (!uniqueToThisMover || !read().equals(next)) {
                 throw MoveException.retryable(String.valueOf(e.getMessage()));
@@ -132,7 +132,7 @@ final class MovePublisher {
                         .isEmpty();
     }
 
-    /** Returns whether the source has seen no newer revision. Thread-safe. */
+    /** Returns whether no newer revision has been received from the topology store. Thread-safe. */
     boolean isCurrent(Revision revision) {
         return source.current().version() <= revision.version();
     }

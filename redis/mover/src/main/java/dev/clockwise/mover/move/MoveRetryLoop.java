@@ -29,7 +29,7 @@ final class MoveRetryLoop {
     record Cancelled(Optional<String> leftovers) implements Result {}
 
     /** Another process has changed the topology. */
-    record Overtaken(String reason) implements Result {}
+    record Superseded(String reason) implements Result {}
 
     /** The move failed, and the old owners keep their keys. */
     record Failed(MoveException failure) implements Result {}
@@ -55,7 +55,8 @@ final class MoveRetryLoop {
         long lastVersion = -1;
         for (int round = 0; ; round++) {
             Revision current = job.publisher().read();
-            // An attempt normally backs off after its first publish, but the last round failed before that.
+            // Back off here, because the last round failed before its first publish, which is where an attempt normally
+            // backs off.
             if (current.version() == lastVersion) {
                 job.waiter().backOff(round);
                 current = job.publisher().read();
@@ -111,7 +112,7 @@ final class MoveRetryLoop {
     private Result onExternalChange(Revision current) {
         String changed = job.publisher().describeChange(current);
         if (current.next().isPresent() || !hasOriginalOwners(current)) {
-            return new Overtaken(changed + ", so this move has ended; no key is lost" + leftoverCopiesHint(current));
+            return new Superseded(changed + ", so this move has ended; no key is lost" + leftoverCopiesHint(current));
         }
         job.stats().reportNotice(changed + ", which cancels the move");
         return new Cancelled(abortOwnMove(current));
@@ -122,7 +123,7 @@ final class MoveRetryLoop {
      * replaces them.
      */
     private String leftoverCopiesHint(Revision current) {
-        if (!job.stats().hasTouchedServers()
+        if (!job.stats().hasModifiedServers()
                 || LastMove.equalIgnoringEpoch(current.next().orElse(current.topology()), after)) {
             return "";
         }
@@ -138,7 +139,7 @@ final class MoveRetryLoop {
         if (job.publisher().hasPublishedNothing() || job.stats().attempts() == 0) {
             return Optional.empty();
         }
-        if (!job.stats().hasTouchedServers() && !tookOver) {
+        if (!job.stats().hasModifiedServers() && !tookOver) {
             // Nothing was copied, so there is nothing to clean up.
             Cleanup.publishAbort(job, current);
             return Optional.empty();

@@ -17,14 +17,14 @@ final class MoveStats {
     private final MoveWaiter waiter;
     private final long startNanos;
     private final List<String> notes = new ArrayList<>();
-    private final LongestInterval hold = new LongestInterval();
-    private final LongestInterval pause = new LongestInterval();
+    private final LongestInterval longestCutoverPause = new LongestInterval();
+    private final LongestInterval longestBigKeyPause = new LongestInterval();
     private long keys;
     private long bytes;
     private long removed;
     private long compared;
     private int attempts;
-    private boolean touched;
+    private boolean serversModified;
     private boolean originalsKept;
 
     private final class LongestInterval {
@@ -57,7 +57,7 @@ final class MoveStats {
         if (step == Step.BEGIN) {
             attempts++;
         }
-        touched |= step == Step.CLEAN;
+        serversModified |= step == Step.CLEAN;
         originalsKept = false;
     }
 
@@ -66,11 +66,14 @@ final class MoveStats {
     }
 
     /** Returns whether this mover has started to modify a server. */
-    boolean hasTouchedServers() {
-        return touched;
+    boolean hasModifiedServers() {
+        return serversModified;
     }
 
-    /** Flags the upcoming failure as possible data loss on a new owner. Starting another step clears the flag. */
+    /**
+     * Records that the original keys must be kept, because a new owner may have lost data. Starting another step clears
+     * the flag.
+     */
     void keepOriginals() {
         originalsKept = true;
     }
@@ -81,8 +84,8 @@ final class MoveStats {
 
     void onPublished(Revision revision, long sentAtNanos) {
         boolean holding = revision.state() == Revision.State.HOLDING;
-        hold.update(holding, sentAtNanos);
-        pause.update(!revision.held().isEmpty() || (holding && pause.running), sentAtNanos);
+        longestCutoverPause.update(holding, sentAtNanos);
+        longestBigKeyPause.update(!revision.held().isEmpty() || (holding && longestBigKeyPause.running), sentAtNanos);
     }
 
     void recordCopyProgress(CopyProgress copied) {
@@ -117,8 +120,8 @@ final class MoveStats {
                 bytes,
                 removed,
                 compared,
-                hold.time,
-                pause.time,
+                longestCutoverPause.time,
+                longestBigKeyPause.time,
                 waiter.elapsedSince(startNanos),
                 attempts,
                 List.copyOf(notes));

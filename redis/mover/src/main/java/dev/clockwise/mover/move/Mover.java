@@ -192,8 +192,8 @@ public final class Mover implements AutoCloseable {
             return outcome(job, Status.MOVED, Cleanup.describeLeftovers(job, switched.fault()));
         } else if (result instanceof MoveRetryLoop.Cancelled cancelled) {
             return outcome(job, Status.CANCELLED, cancelled.leftovers());
-        } else if (result instanceof MoveRetryLoop.Overtaken overtaken) {
-            return outcome(job, Status.OVERTAKEN, overtaken.reason());
+        } else if (result instanceof MoveRetryLoop.Superseded superseded) {
+            return outcome(job, Status.OVERTAKEN, superseded.reason());
         }
         return outcome(
                 job,

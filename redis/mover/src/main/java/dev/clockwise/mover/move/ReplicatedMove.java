@@ -137,7 +137,7 @@ final class ReplicatedMove implements Cutover.Copy {
         job.waiter().setPeriodicTask(this::checkLiveness);
         requireRouters();
         if (mixedFormats) {
-            replicationSteps.requireCurrentRouters();
+            replicationSteps.requireUpgradedRouters();
         }
         job.stats().beginStep(Step.CLEAN);
         barrier.fenceOldMovers(startRevision.version());
@@ -166,7 +166,7 @@ final class ReplicatedMove implements Cutover.Copy {
             }
             throw new MoveException(
                     e.getMessage() + " (--force does not apply to enabling replication: every router must run a release"
-                            + " that supports it, and must not have the policy reroute)",
+                            + " that supports it, and must not use \"policy: reroute\")",
                     e);
         }
     }
@@ -198,7 +198,7 @@ final class ReplicatedMove implements Cutover.Copy {
         servers.keepAlive();
     }
 
-    /** Deletes the replication state from reachable servers that no longer replicate. */
+    /** Deletes the replication state from reachable servers that no longer take part in replication. */
     static void deleteReplicationState(MoveJob job, MovingKeys moving) {
         Revision stable = job.publisher().read();
         if (stable.next().isPresent()) {

@@ -56,7 +56,7 @@ final class ReplicationSteps {
         List<Incarnation> claimed = job.waiter()
                 .awaitAll(
                         clients,
-                        client -> inLoop(
+                        client -> runOnEventLoop(
                                 AsyncNodeClient.describe(client.node()) + " failed: ",
                                 () -> Incarnation.claim(
                                         client.withRawErrors(),
@@ -73,12 +73,12 @@ final class ReplicationSteps {
      * Fails if a router of release 1.0 is connected, because it cannot copy between servers with different DUMP
      * formats.
      */
-    void requireCurrentRouters() {
+    void requireUpgradedRouters() {
         List<String> outdated = List.of();
         for (int tries = 0; tries < ROUTER_POLLS; tries++) {
             AsyncNodeClient client = servers.sources().get(0);
             outdated = job.waiter()
-                    .await(inLoop("", () -> RouterList.fetch(client.withRawErrors())))
+                    .await(runOnEventLoop("", () -> RouterList.fetch(client.withRawErrors())))
                     .outdated();
             if (outdated.isEmpty()) {
                 return;
@@ -97,7 +97,7 @@ final class ReplicationSteps {
         Resync resync = new Resync(
                 membership,
                 holder -> servers.connectionTo(holder.node()).withRawErrors(),
-                new ThrottledPacer(servers.nodes(), job.options().throttle()),
+                new ThrottledPacer(servers.clientFactory(), job.options().throttle()),
                 onLoss);
         // The resync scans each server as a target, and then as a source.
         long toScan = 2
@@ -112,7 +112,7 @@ final class ReplicationSteps {
             job.publisher().requireCurrent(membership.revision());
             servers.keepAlive();
         });
-        job.waiter().await(inLoop("", resync::run));
+        job.waiter().await(runOnEventLoop("", resync::run));
         report.run();
         job.waiter().setPeriodicTask(servers::keepAlive);
     }
@@ -126,21 +126,24 @@ final class ReplicationSteps {
                 resync.copiedKeys(), resync.copiedBytes(), expected, 0, remaining, remaining.multipliedBy(2), 0);
     }
 
-    /** Raises the topology version on all servers, so that they reject older copies. */
+    /**
+     * Raises the topology version on all servers that receive writes, so that they reject copies sent under an older
+     * version.
+     */
     void recordVersion(Membership membership) {
         job.waiter()
                 .awaitAll(
                         membership.holders().stream()
                                 .filter(Holder::receivesWrites)
                                 .toList(),
-                        holder -> inLoop(
+                        holder -> runOnEventLoop(
                                 "",
                                 () -> Incarnation.verify(
                                         servers.connectionTo(holder.node()).withRawErrors(), membership, holder)));
     }
 
-    private <T> CompletableFuture<T> inLoop(String subject, Supplier<CompletableFuture<T>> step) {
-        return servers.nodes().runOnEventLoop(step).exceptionally(error -> {
+    private <T> CompletableFuture<T> runOnEventLoop(String messagePrefix, Supplier<CompletableFuture<T>> step) {
+        return servers.clientFactory().runOnEventLoop(step).exceptionally(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             if (cause instanceof MoveException moveError) {
                 throw moveError;
@@ -152,8 +155,8 @@ final class ReplicationSteps {
                             + "); only if clockwise topology history lacks that version, the server is from another fleet: then send it DEL "
                             + ReservedKeys.REPLICATION + " "
                             + ReservedKeys.REPLICATION + ":floors");
-                case REFUSED -> new MoveException(subject + failed.text());
-                default -> MoveException.retryable(subject + failed.text());
+                case REFUSED -> new MoveException(messagePrefix + failed.text());
+                default -> MoveException.retryable(messagePrefix + failed.text());
             };
         });
     }

@@ -40,9 +40,10 @@ public record RunningCleanup(Node node, String address, String process) {
             return Optional.empty();
         }
         List<RunningCleanup> found = new CopyOnWriteArrayList<>();
-        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), current.version(), options -> options)) {
+        try (NodeClientFactory clientFactory =
+                NodeClientFactory.open(List.of(), current.version(), options -> options)) {
             BlockingNodeClient.forEachConcurrently(next.nodes(), node -> {
-                try (BlockingNodeClient connection = new BlockingNodeClient(nodes, node, TIMEOUT.toNanos())) {
+                try (BlockingNodeClient connection = new BlockingNodeClient(clientFactory, node, TIMEOUT.toNanos())) {
                     for (ClientEntry client : connection.clients()) {
                         Matcher process = PROCESS.matcher(client.name().owner());
                         if (process.lookingAt()) {

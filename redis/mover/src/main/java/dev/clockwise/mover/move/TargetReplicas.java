@@ -17,25 +17,28 @@ final class TargetReplicas {
 
     private final MoveJob job;
     private final List<AsyncNodeClient> targets;
-    private final List<InfoReply> before;
+    private final List<InfoReply> initialInfo;
 
     /** Records the initial replica counts, because a copy can overflow a replica's output buffer and disconnect it. */
     TargetReplicas(MoveJob job, List<AsyncNodeClient> targets) {
         this.job = job;
         this.targets = targets;
-        before = job.waiter().awaitAll(targets, client -> client.info("replication"));
+        initialInfo = job.waiter().awaitAll(targets, client -> client.info("replication"));
     }
 
-    /** Waits until each target has its initial number of replicas, and they have reached its current offset. */
+    /**
+     * Waits until each target has its initial number of replicas, and all of them have reached the target's current
+     * replication offset.
+     */
     void await() {
         MoveWaiter waiter = job.waiter();
-        List<InfoReply> first = waiter.awaitAll(targets, client -> client.info("replication"));
+        List<InfoReply> infoAtStartOfWait = waiter.awaitAll(targets, client -> client.info("replication"));
         long start = waiter.nanoTime();
         for (int i = 0; i < targets.size(); i++) {
             AsyncNodeClient target = targets.get(i);
-            long expected = connectedReplicas(before.get(i));
-            long targetOffset = first.get(i).number("master_repl_offset");
-            for (String lagging = findLaggingReplica(first.get(i), targetOffset, expected);
+            long expected = connectedReplicas(initialInfo.get(i));
+            long targetOffset = infoAtStartOfWait.get(i).number("master_repl_offset");
+            for (String lagging = findLaggingReplica(infoAtStartOfWait.get(i), targetOffset, expected);
                     !lagging.isEmpty();
                     lagging = findLaggingReplica(waiter.await(target.info("replication")), targetOffset, expected)) {
                 if (waiter.elapsedSince(start).compareTo(TIMEOUT) > 0) {

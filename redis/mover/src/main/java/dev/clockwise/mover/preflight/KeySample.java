@@ -22,7 +22,7 @@ final class KeySample {
 
     private static final int DEFAULT_SAMPLE_KEYS = 1_000;
     private static final int BIG_KEY_SEARCH_KEYS = 1_000_000;
-    private static final long UNEXPLAINED_BYTES = 8 << 20;
+    private static final long MIN_UNEXPLAINED_BYTES = 8 << 20;
 
     private final BlockingNodeClient client;
     private final MovingKeys moving;
@@ -33,7 +33,7 @@ final class KeySample {
     private final Set<String> sources;
 
     /** The number of sampled keys that move, by target server. */
-    private final Map<String, Long> leaving = new HashMap<>();
+    private final Map<String, Long> keyCountByTarget = new HashMap<>();
 
     private final List<BigKey> bigKeys = new ArrayList<>();
     private long conflicting;
@@ -57,7 +57,7 @@ final class KeySample {
                 .average()
                 .orElse(0);
         count(first);
-        boolean unexplained = bytes - meanSmallKeyBytes * total > Math.max(UNEXPLAINED_BYTES, bytes / 10);
+        boolean unexplained = bytes - meanSmallKeyBytes * total > Math.max(MIN_UNEXPLAINED_BYTES, bytes / 10);
         while (client.hasMoreKeys(allKeys ? Long.MAX_VALUE : unexplained ? BIG_KEY_SEARCH_KEYS : DEFAULT_SAMPLE_KEYS)) {
             count(client.nextKeys());
         }
@@ -76,7 +76,7 @@ final class KeySample {
         for (byte[] key : keys) {
             List<String> targets = targets(key);
             if (isSource(key)) {
-                targets.forEach(target -> leaving.merge(target, 1L, Long::sum));
+                targets.forEach(target -> keyCountByTarget.merge(target, 1L, Long::sum));
                 if (!targets.isEmpty() || moving.copiesAfter() > 1) {
                     copied.add(key);
                 }
@@ -130,7 +130,7 @@ final class KeySample {
     }
 
     long keysTo(Node target) {
-        return extrapolate(leaving.getOrDefault(MovingKeys.server(target), 0L));
+        return extrapolate(keyCountByTarget.getOrDefault(MovingKeys.server(target), 0L));
     }
 
     long bytesTo(Node target) {

@@ -84,7 +84,7 @@ public record Preflight(
                                 + replicas + " to replicate, or --replicas 1 if no client keeps copies")));
     }
 
-    /** Like {@link #of}, for a move that may begin replication. */
+    /** Like {@link #of}, but also accepts a move that enables replication. */
     public static Preflight ofReplication(
             TopologySource source,
             Revision current,
@@ -96,17 +96,17 @@ public record Preflight(
         Participants participants = Participants.of(moving).excludingOutOfSync(current);
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
-        try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(participants.all(), current.version(), options)) {
             BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
                 String server = MovingKeys.server(node);
-                try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                     surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys));
                 } catch (MoveException e) {
                     findings.add(unreachableFinding(node, String.valueOf(e.getMessage())));
                 }
             });
             if (surveys.size() == participants.all().size()) {
-                findings.addAll(ServerAliasCheck.check(nodes, moving, new TreeMap<>(surveys).values()));
+                findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
             }
         }
         // With a wrong address, further findings may only be symptoms.
@@ -183,7 +183,7 @@ public record Preflight(
             findings.add(new PreflightFinding(
                     PreflightFinding.Level.WARNING,
                     "under-way",
-                    "a move is in progress (version " + current.version() + " is "
+                    "another move is in progress (version " + current.version() + " is "
                             + current.state().word()
                             + "): this move replaces it, and stops its mover if that is still running"));
         }
@@ -216,8 +216,8 @@ public record Preflight(
     }
 
     /**
-     * Returns why conflicting keys on the targets may be the only copies. They are safe to delete only if a move left
-     * them and their owners have lost nothing since.
+     * Returns the reason, if any, why moving keys that already exist on the targets might be the only copies. Such keys
+     * are safe to delete only if a move left them behind and their owners have lost no data since.
      */
     private static Optional<String> dataLossRisk(
             TopologySource source, Revision current, List<Node> targets, UnaryOperator<NodeOptions> options) {
@@ -227,7 +227,7 @@ public record Preflight(
         }
         Optional<Revision> hold = lastHold(source);
         if (hold.isEmpty() && !wasCopiedTo(targets, source, current, options)) {
-            return Optional.of("no move has left them: check that the routers follow " + source.name()
+            return Optional.of("no earlier move left them there: check that the routers follow " + source.name()
                     + ", and the order of BEFORE and AFTER");
         }
         Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
@@ -242,9 +242,10 @@ public record Preflight(
      */
     private static boolean wasCopiedTo(
             List<Node> targets, TopologySource source, Revision current, UnaryOperator<NodeOptions> options) {
-        try (NodeClientFactory nodes = NodeClientFactory.open(targets, current.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, current.version(), options)) {
             return targets.stream()
-                    .map(node -> nodes.newClient(node)
+                    .map(node -> clientFactory
+                            .newClient(node)
                             .readFence()
                             .exceptionally(unreachable -> -1L)
                             .join())
@@ -266,8 +267,8 @@ public record Preflight(
     }
 
     /**
-     * Reports a target of the last move that no longer has the hold's fence. This matters only while one of
-     * {@code targetServers} may still have that move's originals.
+     * Describes a target of the last move that may have lost data, because it no longer has the fence set at that
+     * move's cutover. Returns empty unless one of {@code targetServers} may still have that move's original keys.
      */
     private static Optional<String> lossSince(
             Revision last, Revision current, Set<String> targetServers, UnaryOperator<NodeOptions> options) {
@@ -276,11 +277,12 @@ public record Preflight(
                         MovingKeys.of(last.topology(), last.next().orElseThrow())
                                 .withCopies(last.storedReplicas(), 1))
                 .excludingOutOfSync(last);
-        try (NodeClientFactory nodes = NodeClientFactory.open(participants.all(), current.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(participants.all(), current.version(), options)) {
             boolean originalsLeft = current.version() == holdVersion + 1
                     || participants.sources().stream()
                             .filter(node -> targetServers.contains(MovingKeys.server(node)))
-                            .anyMatch(node -> nodes.newClient(node)
+                            .anyMatch(node -> clientFactory
+                                            .newClient(node)
                                             .readFence()
                                             .exceptionally(unreachable -> holdVersion)
                                             .join()
@@ -289,7 +291,8 @@ public record Preflight(
                 return Optional.empty();
             }
             return participants.targets().stream()
-                    .filter(node -> !nodes.newClient(node)
+                    .filter(node -> !clientFactory
+                            .newClient(node)
                             .hasFenceSinceRestart(holdVersion)
                             .exceptionally(unreachable -> false)
                             .join())
@@ -325,7 +328,7 @@ public record Preflight(
     }
 
     /** Returns a copy without persistence risks, for a move that does not wait for persistence. */
-    public Preflight withoutSaving() {
+    public Preflight withoutPersistenceRisks() {
         return new Preflight(
                 keys,
                 bytes,

@@ -168,21 +168,22 @@ final class ReplicaChecks {
 
     /** Checks that routers can publish a failover. One router with write access is enough. */
     private void checkStoreAccess(List<ConnectedRouters.RouterEntry> routers) {
-        boolean anyWrites = routers.stream().anyMatch(router -> Objects.equals(router.canPublish(), true));
+        boolean anyCanPublish = routers.stream().anyMatch(router -> Objects.equals(router.canPublish(), true));
         String readOnlyRouters = names(routers, router -> Objects.equals(router.canPublish(), false));
         String unknown = names(routers, router -> router.canPublish() == null);
         if (!readOnlyRouters.isEmpty()) {
             add(
-                    anyWrites ? WARNING : RISK,
+                    anyCanPublish ? WARNING : RISK,
                     "store",
                     "router " + readOnlyRouters
-                            + " may not write the topology, so it cannot fail a node over: give it write access, as docs/reference/topology-stores.md shows");
-        } else if (!anyWrites && !unknown.isEmpty()) {
+                            + " has no write access to the topology store, so it cannot fail over a node: grant"
+                            + " access as described in docs/reference/topology-stores.md");
+        } else if (!anyCanPublish && !unknown.isEmpty()) {
             add(
                     WARNING,
                     "unchecked",
-                    "it is unknown whether a router may write the topology (" + unknown
-                            + "): if none may, no node is failed over");
+                    "cannot determine whether any router (" + unknown
+                            + ") has write access to the topology store: without it, no node can be failed over");
         }
     }
 
@@ -194,7 +195,7 @@ final class ReplicaChecks {
                     REFUSED,
                     "routers",
                     "router " + unable
-                            + " cannot replicate, because it runs an older release or has the policy reroute:"
+                            + " cannot replicate, because it runs an older release or uses \"policy: reroute\":"
                             + " upgrade it, or change its policy");
         }
         if (!unknown.isEmpty()) {

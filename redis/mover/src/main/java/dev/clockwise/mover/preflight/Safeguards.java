@@ -46,7 +46,7 @@ final class Safeguards {
         if (!server.permissions().known()) {
             addUnchecked(server + " refuses MULTI, so its permissions are unknown: allow +multi +discard");
         }
-        if (server.saves() == null && !replicated) {
+        if (server.persistenceEnabled() == null && !replicated) {
             addUnchecked(
                     server
                             + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
@@ -114,16 +114,17 @@ final class Safeguards {
                         .distinct()
                         .toList(),
                 MAX_LISTED);
-        String consequence = "if the mover dies in the hold, the moving keys are blocked until you run move --cancel";
+        String consequence =
+                "if the mover dies during the cutover, the moving keys are blocked until you run move --cancel";
         if (routers.stream().anyMatch(router -> router.canPublish() == null)) {
-            addUnchecked("it is unknown whether a router may write the topology (" + names + "): if none may, and "
-                    + consequence);
+            addUnchecked("cannot determine whether any router (" + names
+                    + ") has write access to the topology store: if none has, and " + consequence);
         } else {
             findings.add(new PreflightFinding(
                     WARNING,
                     "store",
-                    "no router may write the topology (" + names + "), so " + consequence
-                            + ": give them write access, as docs/reference/topology-stores.md shows"));
+                    "no router has write access to the topology store (checked " + names + "), so " + consequence
+                            + ": grant access as described in docs/reference/topology-stores.md"));
         }
     }
 

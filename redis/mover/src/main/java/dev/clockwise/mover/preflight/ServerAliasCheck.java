@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Detects a source or target that another node reaches under a different address, by comparing run ids. */
+/**
+ * Detects a source or target server that appears in the topologies under more than one address, by comparing run ids.
+ */
 final class ServerAliasCheck {
 
     private ServerAliasCheck() {}
 
-    static List<PreflightFinding> check(NodeClientFactory nodes, MovingKeys moving, Collection<ServerSurvey> surveys) {
+    static List<PreflightFinding> check(
+            NodeClientFactory clientFactory, MovingKeys moving, Collection<ServerSurvey> surveys) {
         Map<String, Node> others = new TreeMap<>();
         // With replication, all in-sync nodes were already surveyed, and the others may be down.
         List<Placement> placements = moving.isReplicated() ? List.of() : List.of(moving.before(), moving.after());
@@ -38,7 +41,7 @@ final class ServerAliasCheck {
             }
         }
         BlockingNodeClient.forEachConcurrently(others.values(), node -> {
-            try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+            try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                 Node duplicate = byRunId.get(client.infoField("server", "run_id"));
                 if (duplicate != null) {
                     findings.add(sameServerFinding(duplicate, node));

@@ -137,16 +137,16 @@ final class ServerChecks {
         Set<String> foreign = new TreeSet<>();
         Set<String> behind = new TreeSet<>();
         for (ServerSurvey server : all) {
-            long nodes = nodesAt(server);
+            long nodeCount = countNodesAt(server);
             for (ConnectedRouters.RouterEntry router : server.routers()) {
                 String name = router.name() + " on " + router.host();
                 // Ignore DIFFERENT for a server that backs several nodes, and AHEAD while another mover is running.
-                boolean differs = (router.state() == ConnectedRouters.State.DIFFERENT && nodes == 1)
+                boolean differs = (router.state() == ConnectedRouters.State.DIFFERENT && nodeCount == 1)
                         || (router.state() == ConnectedRouters.State.AHEAD
                                 && current.next().isEmpty());
-                if (nodes == 0 ? !sourceRouters.contains(router.name()) : differs) {
+                if (nodeCount == 0 ? !sourceRouters.contains(router.name()) : differs) {
                     foreign.add(name);
-                } else if (nodes > 0 && router.state() == ConnectedRouters.State.BEHIND) {
+                } else if (nodeCount > 0 && router.state() == ConnectedRouters.State.BEHIND) {
                     behind.add(name);
                 }
             }
@@ -155,14 +155,14 @@ final class ServerChecks {
             add(
                     RISK,
                     "routers",
-                    "another topology is served at these servers, by " + listed(foreign)
+                    "another topology is served at these servers, by " + formatList(foreign)
                             + ": check the addresses, and name the file or store that the routers follow");
         }
         if (!behind.isEmpty()) {
             add(
                     WARNING,
                     "routers",
-                    "version " + current.version() + " has not reached " + listed(behind)
+                    "version " + current.version() + " has not reached " + formatList(behind)
                             + ": see clockwise topology routers; routers must follow this same file or store");
         }
         if (!sources.isEmpty()
@@ -172,7 +172,7 @@ final class ServerChecks {
     }
 
     /** Returns the number of active nodes that currently point to this server. */
-    private long nodesAt(ServerSurvey server) {
+    private long countNodesAt(ServerSurvey server) {
         String address = MovingKeys.server(server.node());
         return current.topology().nodes().stream()
                 .filter(node -> node.isActive() && MovingKeys.server(node).equals(address))
@@ -184,7 +184,7 @@ final class ServerChecks {
             add(
                     RISK,
                     "clients",
-                    server + " has clients that bypass the routers, " + listed(server.directClients())
+                    server + " has clients that bypass the routers, " + formatList(server.directClients())
                             + ": stop them, or they lose the keys that move");
         }
     }
@@ -235,7 +235,7 @@ final class ServerChecks {
                     "memory",
                     target + " needs about " + Formatting.bytes(needed) + ", and its " + limit + " is "
                             + Formatting.bytes(limitBytes)
-                            + (target.evicts() ? ", where it evicts keys" : ", where writes fail")
+                            + (target.evicts() ? ", above which it evicts keys" : ", above which writes fail")
                             + ": give it more memory, or fewer keys");
         } else if (target.text("maxmemory").equals("0")) {
             add(
@@ -254,7 +254,8 @@ final class ServerChecks {
                         "eviction",
                         target + " " + describeEviction(target) + ", but " + source + " " + describeEviction(source)
                                 + ": use the same maxmemory settings on both"));
-        anySource(source -> Objects.equals(source.saves(), true) && Objects.equals(target.saves(), false))
+        anySource(source -> Objects.equals(source.persistenceEnabled(), true)
+                        && Objects.equals(target.persistenceEnabled(), false))
                 .ifPresent(source -> add(
                         WARNING,
                         "persistence",
@@ -289,7 +290,10 @@ final class ServerChecks {
             if (reason.isPresent()) {
                 add(RISK, "not-empty", deletes + ", which may be the only copies, because " + reason.get());
             } else {
-                add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
+                add(
+                        WARNING,
+                        "not-empty",
+                        deletes + ": they are left over from an earlier change, and no router serves them");
             }
         }
     }
@@ -298,7 +302,7 @@ final class ServerChecks {
         return sources.stream().filter(filter).findFirst();
     }
 
-    private static String listed(Collection<String> names) {
+    private static String formatList(Collection<String> names) {
         return Formatting.list(List.copyOf(names), MAX_LISTED);
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The state of one server before a move.
  *
  * @param info the reply to {@code INFO}
- * @param saves whether persistence is enabled; null if unknown
+ * @param persistenceEnabled whether persistence is enabled; null if unknown
  * @param dumpFormat the {@code DUMP} format version; 0 if unknown or if keys are not replicated
  * @param permissions the commands that the server forbids
  * @param directClients the addresses of clients that access keys without a router
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record ServerSurvey(
         Node node,
         InfoReply info,
-        @Nullable Boolean saves,
+        @Nullable Boolean persistenceEnabled,
         int dumpFormat,
         MovePermissions permissions,
         List<ConnectedRouters.RouterEntry> routers,
@@ -62,7 +62,7 @@ record ServerSurvey(
         return new ServerSurvey(
                 connection.node(),
                 info,
-                saves(connection, info),
+                readPersistenceEnabled(connection, info),
                 moving.isReplicated() ? dumpFormat(connection) : 0,
                 permissions,
                 List.copyOf(ConnectedRouters.parse(clients, connection.node(), current)
@@ -71,7 +71,7 @@ record ServerSurvey(
                 keys);
     }
 
-    private static @Nullable Boolean saves(BlockingNodeClient connection, InfoReply info) {
+    private static @Nullable Boolean readPersistenceEnabled(BlockingNodeClient connection, InfoReply info) {
         try {
             return info.number("aof_enabled") == 1
                     || connection.call("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
@@ -115,9 +115,9 @@ record ServerSurvey(
         return info.text(field);
     }
 
-    /** Returns whether persistence is enabled or unknown. */
+    /** Returns true unless persistence is known to be disabled. */
     boolean mayUsePersistence() {
-        return saves == null || saves;
+        return persistenceEnabled == null || persistenceEnabled;
     }
 
     boolean evicts() {

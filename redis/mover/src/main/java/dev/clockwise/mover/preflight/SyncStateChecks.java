@@ -23,24 +23,25 @@ public final class SyncStateChecks {
     /** Returns the findings for a move from {@code before}, which has the given replication state, to {@code after}. */
     public static List<PreflightFinding> check(Topology before, Replication replicationState, Topology after) {
         List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
-        Set<String> absentServers = servers(before, replicationState.notInSync().stream());
+        Set<String> outOfSyncServers = servers(before, replicationState.notInSync().stream());
         List<Member> all =
                 active.stream().map(node -> Member.inSync(node.id(), "any", 0)).toList();
-        List<Member> staying = all.stream()
-                .filter(member -> absentServers.containsAll(servers(after, Stream.of(member))))
+        List<Member> remainingOutOfSync = all.stream()
+                .filter(member -> outOfSyncServers.containsAll(servers(after, Stream.of(member))))
                 .toList();
         List<PreflightFinding> findings = new ArrayList<>();
         if (replicationState.mayLackCopies(before)) {
             findings.add(unavailableKeys(before, replicationState, servers(after, all.stream())));
         }
-        String subject = "node " + names(staying.stream()) + " is not in sync";
-        if (!staying.isEmpty() && Replication.of(after, after.replicas(), all).mayHoldAllCopies(after, staying)) {
+        String subject = "node " + names(remainingOutOfSync.stream()) + " is not in sync";
+        if (!remainingOutOfSync.isEmpty()
+                && Replication.of(after, after.replicas(), all).mayHoldAllCopies(after, remainingOutOfSync)) {
             findings.add(new PreflightFinding(
                     PreflightFinding.Level.REFUSED,
                     FINDING_NAME,
                     subject + ", so some keys could have no in-sync copy after the move: wait for its return, or remove"
                             + " or replace it in the same move"));
-        } else if (!staying.isEmpty()) {
+        } else if (!remainingOutOfSync.isEmpty()) {
             findings.add(new PreflightFinding(
                     PreflightFinding.Level.WARNING,
                     FINDING_NAME,

@@ -131,7 +131,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
     }
 
     private SlotGoal goal(ClusterClient cluster) {
-        List<String> before = SlotTransfer.table(snapshot(cluster).topology());
+        List<String> before = SlotTransfer.ownersBySlot(snapshot(cluster).topology());
         List<String> wanted = new ArrayList<>(before);
         wanted.set(SLOT, address(target));
         Map<String, List<String>> replicas = Map.of(address(source), List.of(), address(target), List.of());

@@ -89,7 +89,7 @@ class BigKeyCopierTest extends TwoServers {
             assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
         }
         run(atTarget, "HPERSIST big FIELDS 1 f7");
-        assertThat(failure(copier.compare())).hasMessageContaining("another value");
+        assertThat(failure(copier.compare())).hasMessageContaining("a different value");
     }
 
     @ParameterizedTest

@@ -359,8 +359,8 @@ class MoverTest {
         Topology after = two.plus(c.withAddress("127.0.0.1:" + target.port()));
         MoveOptions slow = MoveOptions.of("move")
                 .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
-                .withProgress(killing)
-                .withNodes(MoverTest::patient);
+                .withListener(killing)
+                .withNodeOptions(MoverTest::patient);
         try (target;
                 Mover mover = Mover.open(source, slow)) {
             die(Step.REMOVE, after);
@@ -785,10 +785,10 @@ class MoverTest {
         try (Mover mover = Mover.open(
                 through,
                 MoveOptions.of("move")
-                        .withProgress(striking)
+                        .withListener(striking)
                         .withRouterTimeout(patience)
                         .withForce(forced)
-                        .withNodes(MoverTest::patient))) {
+                        .withNodeOptions(MoverTest::patient))) {
             running.set(mover);
             return work.apply(mover);
         }

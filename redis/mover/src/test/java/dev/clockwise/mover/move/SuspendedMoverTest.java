@@ -50,7 +50,7 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withProgress(suspending).withRouterTimeout(Duration.ofSeconds(10));
+                    MoveOptions.of("move").withListener(suspending).withRouterTimeout(Duration.ofSeconds(10));
             MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
                     .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
 

@@ -169,7 +169,7 @@ class TargetFailoverTest {
     private static MoveOutcome move(TopologySource source, Topology after, MoveListener faults) {
         try (Mover mover = Mover.open(
                 source,
-                MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)).withProgress(faults))) {
+                MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)).withListener(faults))) {
             return mover.move(source.current().topology(), after);
         }
     }

@@ -29,7 +29,7 @@ final class FleetMoves {
 
     static <T> T withMover(ReplicatedFleet fleet, Function<Mover, T> work) {
         try (TopologySource source = TopologySource.open(fleet.router.file());
-                Mover mover = Mover.open(source, MoveOptions.of("test").withSaving(false))) {
+                Mover mover = Mover.open(source, MoveOptions.of("test").withWaitForPersistence(false))) {
             return work.apply(mover);
         }
     }

@@ -142,7 +142,7 @@ class NearCacheHistoryTest {
 
     private static void move(TestFleet router, UnaryOperator<Topology> change) {
         try (TopologySource source = TopologySource.open(router.file());
-                Mover mover = Mover.open(source, MoveOptions.of("test").withSaving(false))) {
+                Mover mover = Mover.open(source, MoveOptions.of("test").withWaitForPersistence(false))) {
             Topology before = source.current().topology();
             MoveOutcome outcome = mover.replicate(before, change.apply(before));
             assertThat(outcome.problem()).isNull();

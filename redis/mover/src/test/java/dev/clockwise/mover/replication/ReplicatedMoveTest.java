@@ -159,7 +159,7 @@ class ReplicatedMoveTest {
             };
             Topology before = source.current().topology();
 
-            try (Mover mover = Mover.open(source, MoveOptions.of("test").withProgress(publishing))) {
+            try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(publishing))) {
                 assertThat(mover.replicate(before, before.plus(fleet.start("d")))
                                 .problem())
                         .isNull();

@@ -114,8 +114,8 @@ final class Cast {
         boolean forced = world.chance(80);
         MoveOptions options = MoveOptions.of(kind)
                 .withForce(forced)
-                .withNodes(program::named)
-                .withProgress(new MoveListener() {
+                .withNodeOptions(program::named)
+                .withListener(new MoveListener() {
                     @Override
                     public void onStep(Step step) {
                         world.report("#", program, "begins", step);

@@ -104,7 +104,9 @@ public abstract class AbstractBackend implements Backend {
                 broadcast(command, joiner);
             }
             case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
-            default -> throw new IllegalArgumentException(command.spec().name() + " cannot be sent by a plan");
+            default ->
+                throw new IllegalArgumentException(
+                        command.spec().name() + " has a routing mode that send() does not support");
         }
     }
 
@@ -126,7 +128,10 @@ public abstract class AbstractBackend implements Backend {
         return planner.plan(command.spec(), command.request());
     }
 
-    /** Sends each part to its node. The client's reply waits for all parts, and for their follow-up work. */
+    /**
+     * Sends each part of a plan to its node. The client's reply waits for all parts, and for any follow-up commands
+     * that the plan attaches to them.
+     */
     protected final void sendPlan(Command command, RoutePlan plan, ReplyJoiner joiner) {
         RoutePlan.Part first = plan.parts().get(0);
         if (plan.join() == ReplyAggregation.NONE
@@ -135,7 +140,7 @@ public abstract class AbstractBackend implements Backend {
             write(command, first.node(), new Relay(command, first.node(), first.frame()));
             return;
         }
-        JoinedReply joined = joinedReply(command, plan, joiner);
+        JoinedReply joined = newJoinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);
             CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
@@ -150,7 +155,7 @@ public abstract class AbstractBackend implements Backend {
         return joined.newPartCall(index, part.frame(), isRead(command.spec()));
     }
 
-    private static JoinedReply joinedReply(Command command, RoutePlan plan, ReplyJoiner joiner) {
+    private static JoinedReply newJoinedReply(Command command, RoutePlan plan, ReplyJoiner joiner) {
         return new JoinedReply(
                 command.pending(),
                 replies -> joiner.join(command.spec(), plan, replies, command.client()),
@@ -173,7 +178,7 @@ public abstract class AbstractBackend implements Backend {
      */
     private void killScript(Command command, RoutePlan plan, ReplyJoiner joiner) {
         command.session().pauseUntilReplied();
-        JoinedReply joined = joinedReply(command, plan, joiner);
+        JoinedReply joined = newJoinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);
             NodeConnection connection =
@@ -188,7 +193,8 @@ public abstract class AbstractBackend implements Backend {
     public final void sendRead(Command command, Node node, Call call) {
         CommandKind kind = command.spec().kind();
         if (kind != CommandKind.READ && kind != CommandKind.KEYLESS) {
-            throw new IllegalArgumentException(command.spec().name() + " may write keys: use send");
+            throw new IllegalArgumentException(
+                    command.spec().name() + " can write keys: call send() instead of sendRead()");
         }
         write(command, node, call);
     }

@@ -46,7 +46,9 @@ public interface Backend {
      */
     boolean tryExecute(Command command);
 
-    /** Sends a command to the nodes of its plan on shared connections, and completes its reply. */
+    /**
+     * Sends a command on shared connections to the nodes that the planner selects, and completes the client's reply.
+     */
     void send(Command command, ReplyJoiner joiner);
 
     /** Sends a read on behalf of a command to one node. The call must not write, because it is not replicated. */

@@ -62,7 +62,7 @@ public final class Command {
         return pending;
     }
 
-    /** Returns the sequence number among its client's commands. */
+    /** Returns this command's position in the sequence of its client's commands. */
     public long sequence() {
         return sequence;
     }
@@ -99,7 +99,7 @@ public final class Command {
      * @return whether a retry was queued
      */
     public boolean retryOnce(Failure failure, Node nodeToAvoid) {
-        if (firstFailure != null || !request.hasArguments() || session().loop().isClosed()) {
+        if (firstFailure != null || !request.hasOffsets() || session().loop().isClosed()) {
             return false;
         }
         firstFailure = failure;

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A connection that a transaction, a blocking command or subscribers use exclusively. It may outlive a routing table.
- * Callers can manage the state of the connection, but can write keys only through a {@link Backend}. Confined to one
- * event loop.
+ * A node connection that is reserved for a transaction, a blocking command or Pub/Sub subscriptions. It may outlive a
+ * routing table. Callers can manage the state of the connection, but can write keys only through a {@link Backend}.
+ * Confined to one event loop.
  */
 public final class DedicatedConnection {
     private static final Pattern CONTROL_COMMANDS = Pattern.compile("(?i)[ps]?(un)?subscribe|ping|xrevrange");
@@ -35,7 +35,7 @@ public final class DedicatedConnection {
     private boolean reusable = true;
 
     /** Completes when no CLIENT UNBLOCK for this connection is in flight. */
-    private CompletableFuture<?> unblocking = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> pendingUnblock = CompletableFuture.completedFuture(null);
 
     private DedicatedConnection(FleetLoop loop, NodeConnection connection) {
         this.loop = loop;
@@ -153,13 +153,13 @@ public final class DedicatedConnection {
             control.close();
         }
         return Futures.allOf(
-                blocked.stream().map(dedicated -> dedicated.unblocking).toList());
+                blocked.stream().map(dedicated -> dedicated.pendingUnblock).toList());
     }
 
     private void unblockThrough(NodeConnection control) {
         ConnectionId id = connection.id();
         if (id != null) {
-            unblocking = NodeClient.over(control)
+            pendingUnblock = NodeClient.over(control)
                     .execute("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
                     .whenComplete((done, error) -> {
                         if (error != null
@@ -173,11 +173,11 @@ public final class DedicatedConnection {
     }
 
     /**
-     * Returns the connection to the pool once any pending CLIENT UNBLOCK has completed, so that it cannot unblock the
-     * next borrower.
+     * Returns the connection to the pool. First waits for any pending CLIENT UNBLOCK, which could otherwise unblock the
+     * next borrower's command.
      */
     public CompletableFuture<?> release() {
-        return unblocking.whenComplete((done, error) -> loop.pool().release(connection));
+        return pendingUnblock.whenComplete((done, error) -> loop.pool().release(connection));
     }
 
     /** Returns the connection to the pool, or closes it if the last reply leaves its state unknown. */

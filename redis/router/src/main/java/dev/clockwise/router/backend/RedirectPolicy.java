@@ -51,10 +51,10 @@ public interface RedirectPolicy {
     }
 
     /**
-     * Schedules a reply that makes the client retry a transaction with WATCH, because the router cannot retry it
-     * safely.
+     * Schedules a reply that makes the client retry its transaction. Used for transactions with WATCH, which the router
+     * cannot safely retry itself.
      *
-     * @return false if the client has been retrying for longer than the failover wait
+     * @return false if the client must receive the error instead, for example because {@link #failoverWait} has elapsed
      */
     default boolean scheduleClientRetry(ClientContext client, Redirect redirect, Node from, Runnable reply) {
         return false;

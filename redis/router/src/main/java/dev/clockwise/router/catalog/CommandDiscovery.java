@@ -84,7 +84,10 @@ public final class CommandDiscovery implements TableWatcher {
         return table;
     }
 
-    /** Returns the oldest Redis version among the nodes, or the built-in version if no node has replied yet. */
+    /**
+     * Returns the oldest Redis version among the nodes, or the version of the built-in command table if no node has
+     * replied yet.
+     */
     public String version() {
         return version;
     }

@@ -13,7 +13,8 @@ public interface ScriptPolicy {
     ScriptPolicy DEFAULT = new ScriptPolicy() {};
 
     /**
-     * Returns whether all nodes must reload the scripts before this backend replaces the backend of the previous table.
+     * Returns whether the scripts must be reloaded on all nodes before the router switches from the {@code previous}
+     * routing table to this backend.
      */
     default boolean needsFullLoad(RoutingTable previous) {
         return false;

@@ -83,8 +83,8 @@ public final class ScriptRegistry implements TableWatcher {
         for (NodeConnection connection : loop.sharedConnections(node)) {
             String runId = connection.runId();
             if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
-                String last = runIds.put(Endpoint.of(node), runId);
-                if (last != null && !last.equals(runId)) {
+                String previousRunId = runIds.put(Endpoint.of(node), runId);
+                if (previousRunId != null && !previousRunId.equals(runId)) {
                     loop.eventLoop().execute(() -> copyWithRetries(currentTable, node));
                 }
             }
@@ -181,15 +181,15 @@ public final class ScriptRegistry implements TableWatcher {
     public void onTableChanged(RoutingTable newTable) {
         RoutingTable before = currentTable;
         Set<Node> stale = policies.apply(newTable).staleNodes(before, newTable);
-        List<Node> joined = newTable.activeOrJoining().stream()
+        List<Node> nodesToLoad = newTable.activeOrJoining().stream()
                 .filter(node -> !isInUse(node) || stale.contains(node))
                 .toList();
         currentTable = newTable;
         upToDateNodeIds.removeIf(id -> newTable.topology().node(id).isEmpty());
         runIds.keySet()
                 .retainAll(newTable.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
-        joined.forEach(this::onConnected);
-        joined.forEach(node -> copyWithRetries(before, node));
+        nodesToLoad.forEach(this::onConnected);
+        nodesToLoad.forEach(node -> copyWithRetries(before, node));
     }
 
     private boolean isInUse(Node node) {
@@ -272,12 +272,12 @@ public final class ScriptRegistry implements TableWatcher {
                     missing.addAll(variants.keySet());
                 } else if (variants.size() > 1 && isInUse(target)) { // Avoids a duplicate warning from prepare().
                     LOG.warn(
-                            "library '{}' has different code at nodes {}, so node {} {}: send FUNCTION LOAD REPLACE"
-                                    + " with the right code through the router",
+                            "function library '{}' differs between nodes {}, so node {} {}: send"
+                                    + " FUNCTION LOAD REPLACE with the correct code through the router",
                             Failure.sanitize(name),
                             variants.values().stream().map(Node::quotedId).collect(Collectors.joining(" and ")),
                             target.quotedId(),
-                            targetCode == null ? "does not receive it" : "keeps its own version");
+                            targetCode == null ? "does not receive the library" : "keeps its own version");
                 }
             });
             NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
@@ -301,8 +301,7 @@ public final class ScriptRegistry implements TableWatcher {
                 throw failed;
             }
             if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions
-                LOG.info(
-                        "node {} does not report its functions: {}", from.quotedId(), Failure.sanitize(failed.error()));
+                LOG.info("cannot list the functions of node {}: {}", from.quotedId(), Failure.sanitize(failed.error()));
             }
             return Map.of();
         });
@@ -339,7 +338,7 @@ public final class ScriptRegistry implements TableWatcher {
                         if (!failed.error().matches("ERR Library .* already exists")
                                 && !failed.error().contains("compiling script")) {
                             LOG.warn(
-                                    "node {} refused {} LOAD: {}",
+                                    "node {} rejected {} LOAD: {}",
                                     connection.node().quotedId(),
                                     command,
                                     Failure.sanitize(failed.error()));

@@ -30,7 +30,7 @@ final class ChannelHandover {
         this.previousTable = previousTable;
     }
 
-    /** Returns a handover for the same topology change in another hub. */
+    /** Returns a new handover that handles the same topology change for another hub. */
     ChannelHandover copyFor(SubscriptionHub other) {
         return new ChannelHandover(other, previousTable);
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Delivers a Pub/Sub message to its subscribers. They share one buffer, which counts once toward the memory limit until
- * it has been written to the last subscriber. Confined to one event loop.
+ * Delivers a Pub/Sub message to its subscribers. The subscribers of a large message share one buffer, which counts once
+ * toward the memory limit until it has been written to the last subscriber. Confined to one event loop.
  */
 final class FanOut {
     private final MemoryBudget.Account account;
@@ -76,7 +76,7 @@ final class FanOut {
 
     private final class SharedMessage {
         private final ByteBuf bytes;
-        private int readers;
+        private int pendingWrites;
 
         SharedMessage(ByteBuf bytes) {
             this.bytes = bytes;
@@ -85,7 +85,7 @@ final class FanOut {
         void deliverTo(Subscriptions subscriber) {
             int size = bytes.readableBytes();
             ClientSession client = subscriber.session();
-            if (readers++ == 0) {
+            if (pendingWrites++ == 0) {
                 adjustHeldBytes(size);
             }
             laggingClients.add(client);
@@ -96,7 +96,7 @@ final class FanOut {
                 if (client.memory().sharedBytes() == 0) {
                     laggingClients.remove(client);
                 }
-                if (--readers == 0) {
+                if (--pendingWrites == 0) {
                     adjustHeldBytes(-size);
                 }
             });

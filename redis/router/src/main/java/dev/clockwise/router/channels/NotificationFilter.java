@@ -38,15 +38,17 @@ final class NotificationFilter {
     private final Queue<DeferredNotification> waiting = new ArrayDeque<>();
     private long waitingBytes;
 
-    /** The routing table that was in effect when the next notification was generated. */
+    /** The routing table used for filtering. Around a cutover, it can lag behind the router's current table. */
     private RoutingTable table;
 
-    /** The topology version in the last cutover announcement, until a newer table arrives. */
+    /**
+     * The topology version in the last cutover announcement. Reset to {@link #NO_VERSION} when a newer table arrives.
+     */
     private long announcedVersion = NO_VERSION;
 
     /**
-     * The topology version if this filter was created during a hold (the pause of requests at cutover), and so may have
-     * missed the announcement; otherwise {@link #NO_VERSION}.
+     * The topology version of the hold (the pause of requests at cutover) during which this filter was created, or
+     * {@link #NO_VERSION}. A filter created during a hold may have missed the announcement.
      */
     private final long initialHoldVersion;
 
@@ -65,7 +67,7 @@ final class NotificationFilter {
      * of the buffer.
      */
     boolean tryHandle(PushMessage message, ByteBuf bytes) {
-        if (!message.isPublished()) {
+        if (!message.isChannelMessage()) {
             return false;
         }
         String channel = message.channel(bytes);
@@ -107,15 +109,18 @@ final class NotificationFilter {
         waitingBytes += notification.bytes().readableBytes();
         if (waitingBytes > MAX_WAITING_BYTES) {
             LOG.warn(
-                    "keyspace notifications from node {} that are waiting for a move to finish exceed {}"
-                            + " bytes: check that this router can reach the topology store",
+                    "the keyspace notifications buffered for node {} during a cutover exceed {} bytes:"
+                            + " check that this router can reach the topology store",
                     node.quotedId(),
                     MAX_WAITING_BYTES);
             connection.abort();
         }
     }
 
-    /** Delivers a notification if this server owns the key, or is substituting for an ejected owner. */
+    /**
+     * Delivers a notification if this server owns the key, or if the owner has been ejected, in which case this server
+     * may be the key's fallback node.
+     */
     private void deliverIfOwned(byte[] key, PushMessage message, ByteBuf bytes, RoutingTable current) {
         Node owner = RoutePlanner.ownerOf(table, key);
         if (hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {

@@ -21,7 +21,7 @@ final class PendingSubscribe {
     /** The requested topics, in request order. */
     private final List<Topic> topics = new ArrayList<>();
 
-    private final Set<Topic> retained = new LinkedHashSet<>();
+    private final Set<Topic> retainedTopics = new LinkedHashSet<>();
 
     private boolean finished;
 
@@ -35,7 +35,7 @@ final class PendingSubscribe {
         for (String name : names) {
             Topic topic = hub.getOrCreateTopic(kind, name);
             topics.add(topic);
-            if (retained.add(topic)) {
+            if (retainedTopics.add(topic)) {
                 topic.addPending(this);
                 hub.subscribeOnOwners(table, topic);
             }
@@ -43,8 +43,9 @@ final class PendingSubscribe {
                 return;
             }
         }
-        CompletableFuture<?> unused =
-                Futures.allOf(retained.stream().map(Topic::whenReady).toList()).thenRun(this::confirm);
+        CompletableFuture<?> unused = Futures.allOf(
+                        retainedTopics.stream().map(Topic::whenReady).toList())
+                .thenRun(this::confirm);
     }
 
     private void confirm() {
@@ -62,7 +63,7 @@ final class PendingSubscribe {
                 }
             }));
         }
-        retained.forEach(topic -> topic.removePending(this));
+        retainedTopics.forEach(topic -> topic.removePending(this));
     }
 
     /**
@@ -74,7 +75,7 @@ final class PendingSubscribe {
             return;
         }
         finished = true;
-        retained.forEach(topic -> topic.removePending(this));
+        retainedTopics.forEach(topic -> topic.removePending(this));
         pending.completeWithError(error);
         if (nodeLost && !subscriptions.isClosed()) {
             subscriptions.disconnect();

@@ -60,7 +60,7 @@ record PushMessage(String type, String name) {
     /**
      * Returns whether this is a {@code message} or {@code pmessage}, as opposed to a shard message or a confirmation.
      */
-    boolean isPublished() {
+    boolean isChannelMessage() {
         return type.equals("message") || type.equals("pmessage");
     }
 
@@ -93,7 +93,7 @@ record PushMessage(String type, String name) {
         return type.equals(RedisProtocol.DROPPED);
     }
 
-    /** Returns whether the dropped message may belong to a topic, judging by its first bytes. */
+    /** Returns whether the dropped message may belong to the given topic, judging by the first bytes of the message. */
     boolean matchesDropped(Topic topic) {
         String[] lines = name.split("\r\n", 5);
         return lines[2].equals(topic.kind().messageType())

@@ -58,9 +58,11 @@ public final class SubscriptionHub implements TableWatcher {
     private final Map<String, SubscriberConnection> connections = new HashMap<>();
 
     /** Caches server addresses to avoid parsing one per message. */
-    private final Map<Endpoint, String> servers = new HashMap<>();
+    private final Map<Endpoint, String> serverAddresses = new HashMap<>();
 
+    /** Preserves message order while channels move between nodes; null if the topology has not changed recently. */
     private @Nullable ChannelHandover handover;
+
     private int changeCount;
 
     /** Whether a move was in progress in the last routing table. */
@@ -155,8 +157,8 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     /**
-     * Subscribes on one node when all nodes receive every message. That node stays fixed, because switching would lose
-     * or duplicate messages.
+     * Subscribes in Redis Cluster, where all nodes receive every message. One node is chosen as the topic's source and
+     * stays fixed, because switching would lose or duplicate messages.
      */
     private void subscribeOnSingleSource(RoutingTable table, Topic topic) {
         SubscriberConnection source = topic.source;
@@ -184,7 +186,7 @@ public final class SubscriptionHub implements TableWatcher {
         });
     }
 
-    /** Returns the number of subscription retries that fit into the failover wait. */
+    /** Returns how many times a subscription may be retried while it waits for a failover. */
     long maxFailoverRetries() {
         return backend().redirects().failoverWait().toNanos() / REDIRECT_DELAY_NANOS;
     }
@@ -202,7 +204,7 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     private String serverAddress(Node node) {
-        return servers.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
+        return serverAddresses.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
     }
 
     private static List<Node> ownersOf(RoutingTable table, Topic topic) {
@@ -250,7 +252,7 @@ public final class SubscriptionHub implements TableWatcher {
     @Override
     public void onTableChanged(RoutingTable table) {
         List.copyOf(children).forEach(child -> child.onTableChanged(table));
-        servers.clear();
+        serverAddresses.clear();
         List.copyOf(connections.values()).forEach(connection -> connection.onTableChanged(table));
         boolean wasMoving = moving;
         moving = table.isMoving();
@@ -287,7 +289,7 @@ public final class SubscriptionHub implements TableWatcher {
      * connection.
      */
     private boolean shouldDeliverBroadcast(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
-        if (message.isPublished() && Notifications.isKeyspaceChannel(message.channel(bytes))) {
+        if (message.isChannelMessage() && Notifications.isKeyspaceChannel(message.channel(bytes))) {
             return loop.table().has(Endpoint.of(from.node()));
         }
         Topic topic = topicOf(message);

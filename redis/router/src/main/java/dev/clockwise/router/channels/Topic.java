@@ -68,7 +68,10 @@ final class Topic {
 
     private CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Map<SubscriberConnection, NodeSubscription> nodeSubscriptions = new LinkedHashMap<>();
-    /** The only connection whose messages are delivered in Redis Cluster, where every node receives every message. */
+    /**
+     * In Redis Cluster, the only connection whose messages are delivered. Every cluster node receives every message, so
+     * other connections would deliver duplicates.
+     */
     @Nullable
     SubscriberConnection source;
 
@@ -76,8 +79,8 @@ final class Topic {
     private boolean cleanupScheduled;
 
     /**
-     * Set if another node lost ownership while the cleanup timer was running, so that this node also gets the full
-     * grace period.
+     * Set if a node lost ownership while the cleanup timer was already running. The timer is then restarted to give
+     * that node the full grace period.
      */
     private boolean restartCleanupTimer;
 

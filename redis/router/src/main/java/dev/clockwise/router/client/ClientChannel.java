@@ -53,7 +53,8 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!receivedData) {
-            // Enabled only now, so that a client that disconnects during the TLS handshake is closed immediately.
+            // Half-closure is enabled only after the first read, so that a client that disconnects during the TLS
+            // handshake is closed immediately.
             receivedData = true;
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.config().setOption(ChannelOption.AUTO_CLOSE, false);

@@ -13,9 +13,11 @@ public final class ClientMemory {
     private final MemoryBudget.Account account;
     private final ReplySink sink;
     private final LongSupplier requestBytes;
-    /** Replies that are waiting for earlier replies or for their remaining parts. */
+    /** The size of the replies that are waiting for earlier replies or for their remaining parts. */
     private long bufferedReplyBytes;
-    /** Pending Pub/Sub messages that are shared with other clients and charged to a separate account. */
+    /**
+     * The size of the pending Pub/Sub messages that are shared with other clients and charged to a separate account.
+     */
     private long sharedBytes;
     /** Whether {@link #update} will run again once the pending output is written. */
     private boolean updateScheduled;
@@ -55,8 +57,8 @@ public final class ClientMemory {
     }
 
     /**
-     * Like {@link #tryReserveReply}, but leaves space for one more incoming reply, which would otherwise get the client
-     * evicted.
+     * Like {@link #tryReserveReply}, but also requires enough free memory for one more reply. Without that headroom,
+     * the next reply could cause the client to be disconnected.
      */
     boolean tryReserveReplyWithHeadroom(int bytes) {
         return bytes < MemoryBudget.GRANULARITY_BYTES

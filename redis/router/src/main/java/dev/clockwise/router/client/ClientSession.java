@@ -70,7 +70,7 @@ public final class ClientSession {
 
     private boolean serving;
     private boolean inputClosed;
-    private boolean rejected;
+    private boolean closingWithError;
     private boolean closing;
     private boolean closed;
 
@@ -124,7 +124,7 @@ public final class ClientSession {
             return;
         }
         if (inputClosed && !isPaused()) {
-            pauseUntilReplied(); // a read may still be postponed
+            pauseUntilReplied(); // an in-flight read may have to be executed again; see admitReply
             if (inFlight() == 0) {
                 closeGracefully();
             }
@@ -198,7 +198,8 @@ public final class ClientSession {
 
     /**
      * Returns whether the replies to in-flight reads may exceed the memory limit. If so, a write must wait for those
-     * replies, because reads that are followed by a write can no longer be dropped and executed again.
+     * replies. The router frees memory by dropping replies and repeating the reads later, which is unsafe once a later
+     * write has been sent.
      */
     public boolean expectsLargeReplies() {
         return flow.expectsLargeReplies();
@@ -334,14 +335,14 @@ public final class ClientSession {
 
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
-        rejected = true;
+        closingWithError = true;
         nextReply().completeWithError("ERR " + error);
         closeGracefully();
     }
 
     private void finish() {
         loop.eventLoop().execute(() -> {
-            if (!closed && rejected) {
+            if (!closed && closingWithError) {
                 close();
                 sink.closeLingering();
             } else if (!closed) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class JoinedReply {
 
     private final PendingReply pending;
-    private final Function<ByteBuf[], ByteBuf> join;
+    private final Function<ByteBuf[], ByteBuf> merger;
     private final ByteBuf[] replies;
     private int pendingParts;
     private boolean cancelled;
@@ -27,11 +27,11 @@ public final class JoinedReply {
     /**
      * Creates a reply of {@code count} parts.
      *
-     * @param join merges the parts into a new buffer without modifying them
+     * @param merger merges the parts into a new buffer without modifying them
      */
-    public JoinedReply(PendingReply pending, Function<ByteBuf[], ByteBuf> join, int count) {
+    public JoinedReply(PendingReply pending, Function<ByteBuf[], ByteBuf> merger, int count) {
         this.pending = pending;
-        this.join = join;
+        this.merger = merger;
         this.replies = new ByteBuf[count];
         this.pendingParts = count;
         pending.whenDropped(this::release);
@@ -111,7 +111,7 @@ public final class JoinedReply {
                 : session.loop().memory().replyTooLargeError();
         releaseReservation();
         try {
-            pending.complete(() -> replyError == null ? join.apply(replies) : session.encodeError(replyError));
+            pending.complete(() -> replyError == null ? merger.apply(replies) : session.encodeError(replyError));
         } finally {
             release();
         }

@@ -99,8 +99,8 @@ public final class PendingReply {
     }
 
     /** Completes the reply, taking ownership of the buffer. */
-    public void complete(ByteBuf arrived) {
-        ByteBuf bytes = gate == null || isDropped() ? arrived : gate.pass(arrived);
+    public void complete(ByteBuf receivedReply) {
+        ByteBuf bytes = gate == null || isDropped() ? receivedReply : gate.pass(receivedReply);
         if (bytes == null) {
             return;
         }

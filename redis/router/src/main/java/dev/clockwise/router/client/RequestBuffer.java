@@ -35,8 +35,8 @@ public final class RequestBuffer {
     private final LongPredicate reserveMemory;
 
     /**
-     * Creates a buffer. {@code reserveMemory} is called before the buffer grows, and must close the buffer before
-     * returning false.
+     * Creates a buffer. {@code reserveMemory} is called before the buffer grows. If it cannot reserve the memory, it
+     * must close this buffer and return false.
      */
     RequestBuffer(boolean loginRequired, Limits limits, LongPredicate reserveMemory) {
         this.reserveMemory = reserveMemory;

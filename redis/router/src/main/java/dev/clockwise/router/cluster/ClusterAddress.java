@@ -79,7 +79,7 @@ public final class ClusterAddress {
                         SCHEME + "...", "invalid cluster URI: write " + SCHEME + "HOST:PORT,HOST:PORT"));
         if (!parts.user().isEmpty() && parts.password().isEmpty()) {
             throw new StoreException(
-                    parts.displayName(),
+                    parts.shown(),
                     "the login has no password: write :PASSWORD@ or USER:PASSWORD@ before the hosts, or add ?password-file=FILE");
         }
         return new ClusterAddress(
@@ -89,19 +89,20 @@ public final class ClusterAddress {
     private static String seedName(StoreAddress parts, String verifyValue) {
         if (!verifyValue.equals("seed")) {
             throw new StoreException(
-                    parts.displayName(),
-                    "verify must be seed (was " + verifyValue + "): write verify=seed, or leave it out");
+                    parts.shown(),
+                    "the \"verify\" option must be \"seed\" (was " + verifyValue
+                            + "): write verify=seed, or remove the option");
         }
         if (!parts.tls()) {
-            throw new StoreException(parts.displayName(), "verify=seed needs TLS: add tls=true");
+            throw new StoreException(parts.shown(), "verify=seed needs TLS: add tls=true");
         }
         return parts.members().stream()
                 .map(ClusterAddress::host)
                 .filter(ServerNameSslContext::isDnsName)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
-                        parts.displayName(),
-                        "verify=seed needs a DNS name: write the name in the certificate as the host"));
+                        parts.shown(),
+                        "verify=seed needs a DNS name: use the host name from the server certificate in the URI"));
     }
 
     static String host(String server) {
@@ -114,8 +115,9 @@ public final class ClusterAddress {
                 time.matches() ? Long.parseLong(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1) : -1;
         if (millis < 0 || millis > 1000L * MAX_WAIT_SECONDS) {
             throw new StoreException(
-                    parts.displayName(),
-                    "wait must be a time from 0s to " + MAX_WAIT_SECONDS + "s (was " + text + "): write wait=20s");
+                    parts.shown(),
+                    "the \"wait\" option must be a duration from 0s to " + MAX_WAIT_SECONDS + "s (was " + text
+                            + "): for example, wait=20s");
         }
         return Duration.ofMillis(millis);
     }
@@ -137,7 +139,7 @@ public final class ClusterAddress {
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new StoreException(
-                    parts.displayName(),
+                    parts.shown(),
                     "cannot use the TLS files (" + e.getMessage()
                             + "): use PEM, and put both the certificate and its PKCS #8 key in the identity file",
                     e);
@@ -187,6 +189,6 @@ public final class ClusterAddress {
     /** Returns the URI without credentials and options. */
     @Override
     public String toString() {
-        return parts.displayName();
+        return parts.shown();
     }
 }

@@ -25,7 +25,7 @@ public final class ClusterIdentity {
     /** The node id of each seed that was last known to be a member of this cluster. */
     private final Map<String, String> memberSeeds = new HashMap<>();
 
-    /** The node id at each seed whose last answer came from another cluster. */
+    /** The node id of each seed whose last reply showed that it belongs to another cluster. */
     private final Map<String, String> foreignSeeds = new TreeMap<>();
 
     ClusterIdentity() {}
@@ -55,7 +55,7 @@ public final class ClusterIdentity {
                 throw new StoreException(
                         address.toString(),
                         best.self().server() + " and " + other.self().server()
-                                + " belong to different clusters: name the servers of one cluster");
+                                + " belong to different clusters: list the servers of only one cluster");
             }
         }
         return winner.getKey();

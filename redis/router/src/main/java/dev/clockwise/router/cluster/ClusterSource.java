@@ -190,8 +190,8 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     /**
-     * Polls the members round-robin. If none responds, the seeds are polled too, because their DNS names may resolve to
-     * new members.
+     * Polls the next member in round-robin order. If no member is responding, the seeds are included too, because their
+     * DNS names may resolve to new members.
      */
     private void pollNext() {
         Set<String> known = new LinkedHashSet<>(state.members());
@@ -258,7 +258,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             foreignSeeds = List.of();
             adopt(view);
         } else {
-            reportIfStale(server + " belongs to another cluster; to serve that one, restart the router");
+            reportIfStale(server + " belongs to another cluster; to switch to that cluster, restart the router");
         }
     }
 

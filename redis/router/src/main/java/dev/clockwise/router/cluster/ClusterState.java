@@ -30,7 +30,7 @@ record ClusterState(
 
     /** Derives the state from a view and the previous state, if any. */
     static ClusterState of(ClusterView view, ClusterAddress address, @Nullable ClusterState previous) {
-        Topology topology = previous != null && owners(previous.view).equals(owners(view))
+        Topology topology = previous != null && slotsByPrimary(previous.view).equals(slotsByPrimary(view))
                 ? previous.topology
                 : view.topology(address);
         Map<String, Node> primaries = new HashMap<>();
@@ -41,7 +41,8 @@ record ClusterState(
                 primaries.put(member.ip() + ":" + member.port(), node);
                 primaries.put(member.hostname() + ":" + member.port(), node);
             });
-            // Nodes can disagree for a long time on whether an entry without an address has failed.
+            // Skip members without an address, because nodes can disagree for a long time on whether such a member has
+            // failed.
             if (member.hasAddress()
                     && member.hasFailed()
                     && view.members().stream()
@@ -58,7 +59,7 @@ record ClusterState(
                 view, topology, primaries, members, failing, previous == null ? Set.of() : previous.replacedIn(view));
     }
 
-    private static Map<String, Object> owners(ClusterView view) {
+    private static Map<String, Object> slotsByPrimary(ClusterView view) {
         return view.primaries().stream()
                 .collect(Collectors.toMap(member -> member.id() + member.server(), ClusterMember::slots));
     }
@@ -80,8 +81,8 @@ record ClusterState(
     }
 
     /**
-     * Returns the new view with known replicas preserved. For several seconds, other nodes list a demoted primary as a
-     * primary without slots.
+     * Returns {@code newView}, corrected so that nodes already known to be replicas stay replicas. This is needed
+     * because, for several seconds, other nodes list a demoted primary as a primary without slots.
      */
     static ClusterView withKnownReplicas(ClusterView view, ClusterView newView) {
         List<ClusterMember> corrected = newView.members().stream()

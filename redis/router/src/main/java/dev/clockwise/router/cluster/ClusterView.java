@@ -54,14 +54,16 @@ public record ClusterView(
         for (String text : reply.lines().filter(line -> !line.isBlank()).toList()) {
             Matcher line = LINE.matcher(text);
             if (!line.matches()) {
-                throw new IllegalArgumentException("CLUSTER NODES has an unknown line: " + Failure.sanitize(text));
+                throw new IllegalArgumentException(
+                        "cannot parse a line of the CLUSTER NODES reply: " + Failure.sanitize(text));
             }
             members.add(parseMember(line, queried, endpointType, openSlots));
         }
         ClusterMember self = members.stream()
                 .filter(member -> member.flags().contains("myself"))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES does not name the node itself"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("the CLUSTER NODES reply has no line with the \"myself\" flag"));
         return new ClusterView(self, List.copyOf(members), List.copyOf(openSlots), endpointType);
     }
 

@@ -51,7 +51,8 @@ final class CommandDispatcher {
 
     private void broadcast(Command command, Backend backend) {
         CommandSpec spec = command.spec();
-        // FIRST aggregation identifies commands that modify the nodes, such as FLUSHALL and SCRIPT LOAD.
+        // Commands whose replies are merged with ReplyAggregation.FIRST modify the nodes, for example FLUSHALL and
+        // SCRIPT LOAD.
         if (spec.aggregation() == ReplyAggregation.FIRST || spec.name().equals("dbsize")) {
             backend.planner().holdDuringCutover();
         }

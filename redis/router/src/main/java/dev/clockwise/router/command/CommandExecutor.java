@@ -49,7 +49,7 @@ final class CommandExecutor {
         this.moveWaits = moveWaits;
     }
 
-    /** Runs one attempt of a command, and takes the caller's reference to its request. */
+    /** Runs one attempt of a command, taking ownership of the caller's reference to the request. */
     void execute(RedisClient client, Command command, Backend backend) {
         Request request = command.request();
         boolean ownershipTransferred = false;

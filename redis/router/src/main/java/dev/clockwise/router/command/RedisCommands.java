@@ -135,7 +135,10 @@ public final class RedisCommands {
                 && request.frame().readableBytes() < MemoryBudget.GRANULARITY_BYTES;
     }
 
-    /** Returns whether a command changes connection state or uses a different node connection than earlier commands. */
+    /**
+     * Returns whether a command must wait for the replies to all earlier commands, for example because it changes
+     * connection state or uses a different node connection.
+     */
     private static boolean requiresEmptyPipeline(Backend backend, CommandSpec spec, RoutingMode routingMode) {
         return switch (routingMode) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
@@ -146,7 +149,8 @@ public final class RedisCommands {
     }
 
     private String unknownCommandError(ClientSession session, Request request) {
-        // A web page can make a browser send commands as lines of an HTTP request.
+        // Guards against cross-protocol scripting: a web page can make a browser send Redis commands as lines of an
+        // HTTP request.
         if (request.argumentEquals(0, "post") || request.argumentEquals(0, "host:")) {
             session.closeGracefully();
             return "ERR this is a Redis port, not an HTTP port: closing the connection";
@@ -166,8 +170,8 @@ public final class RedisCommands {
                 && spec.name().startsWith("slowlog|")
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
             return "NOPERM user " + client.user()
-                    + " may not use SLOWLOG, which shows other clients' arguments: add the"
-                    + " user to slowlogUsers in the server document, or run clockwise up --allow-slowlog";
+                    + " is not allowed to run SLOWLOG, which shows other clients' arguments: add the user to"
+                    + " slowlogUsers in the server document, or run clockwise up --allow-slowlog";
         }
         return backend.supports(spec) ? client.subscriptions().checkAllowed(spec) : spec.refusalError();
     }

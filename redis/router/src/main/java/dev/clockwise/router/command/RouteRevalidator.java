@@ -46,7 +46,7 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscove
 
     private boolean routesTo(RoutePlanner planner, Request request, Node node) {
         CommandSpec spec = discovery.table().find(request);
-        // Replication is set up when a command is planned, and the older table may not have had replicas.
+        // A write that needs replication must be planned again, because the older table may not have had replicas.
         if (spec == null || planner.requiresReplication(spec)) {
             return false;
         }

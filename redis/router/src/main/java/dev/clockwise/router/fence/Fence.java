@@ -37,8 +37,9 @@ public final class Fence {
     /**
      * Raises the fence. The arguments are the new value and an optional claim; the result is the key's value afterward.
      *
-     * <p>A lost fence may have been higher than the caller's version. The caller therefore first obtains a claim, and
-     * then reads the topology store. If the claim is unchanged afterward, the fence was not raised in between.
+     * <p>A lost fence may have been higher than the caller's version. In that case the script stores and returns a
+     * claim (a timestamped placeholder). The caller reads the topology store, and runs the script again with the claim.
+     * If the key still holds the claim, the fence was not raised in between.
      *
      * <p>A server at {@code maxmemory} rejects {@code SET} unless the script has already written, which is why
      * {@code PERSIST} comes first.
@@ -90,7 +91,7 @@ public final class Fence {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-1").digest(RespConversions.toArgument(payload)), 0, 4);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java offers no SHA-1", e);
+            throw new IllegalStateException("SHA-1 is not available in this JVM", e);
         }
     }
 

@@ -73,26 +73,28 @@ final class FenceCheck {
     }
 
     /**
-     * Repairs the fence given the store's version. A mover publishes before it raises a fence, so a fence above the
-     * store's version is forged, or the store was restored from a backup. A mover also kills outdated connections
-     * before the cutover, so no keys have moved if this connection is still able to clear the fence.
+     * Repairs the fence, given the version in the topology store. A mover publishes a version before it raises a fence,
+     * so a fence above the store's version is forged, or the store was restored from a backup.
+     *
+     * <p>Clearing such a fence is safe. A mover kills outdated connections before the cutover, so if this connection is
+     * still open, no keys have moved.
      */
     private CompletableFuture<Long> reconcile(long storeVersion) {
         long newest = Math.max(storeVersion, handshake.currentVersion());
         if (fence <= newest) {
-            return write(storeVersion);
+            return writeIfNeeded(storeVersion);
         }
         if (!fencing.hasRemoteStore()) {
             return lowerTo(newest);
         }
-        // Clear rather than lower it, because a mover may have raised it in the meantime. Restoring a cleared fence
-        // rereads the store.
+        // Clear the fence instead of lowering it, because a mover may have raised it in the meantime. Restoring a
+        // cleared fence reads the store again.
         return handshake.client().execute(Fence.replaceCommand(rawValue, "")).thenCompose(after -> {
             if (!Fence.textOf(after).isEmpty()) {
                 return CompletableFuture.completedFuture(storeVersion);
             }
             warnForged();
-            return new FenceCheck(fencing, handshake, "").write(storeVersion);
+            return new FenceCheck(fencing, handshake, "").writeIfNeeded(storeVersion);
         });
     }
 
@@ -148,8 +150,8 @@ final class FenceCheck {
     }
 
     /**
-     * Returns whether the fence was written since the server's last restart. Only then is it certain to be the highest
-     * so far.
+     * Returns whether the fence was written since the server's last restart. An older fence was loaded from disk or
+     * replicated, and may be outdated.
      */
     private boolean matchesRunId() {
         return fence != Fence.NONE && !isRunIdUnknown() && rawValue.equals(Fence.encode(fence, handshake.runId()));
@@ -166,7 +168,7 @@ final class FenceCheck {
     /** Checks the connection against the store's current version, which is an upper bound for any fence. */
     private void checkAgainstStore() {
         CompletableFuture<?> unused = fencing.readStoreVersion()
-                .thenCompose(this::write)
+                .thenCompose(this::writeIfNeeded)
                 .whenComplete((storeVersion, error) -> {
                     if (error == null) {
                         fencing.applyFence(handshake, Math.max(fence, storeVersion));
@@ -177,16 +179,17 @@ final class FenceCheck {
     }
 
     /**
-     * Handles an unreadable store. A mover may still reach a remote store that this router cannot, whereas a file is
-     * unreadable for both.
+     * Decides whether to admit the connection when the topology store is unreadable. A remote store is treated more
+     * strictly than a file, because a mover may still be able to reach the store and move keys.
      */
     private void onStoreUnavailable() {
         if (handshake.role() == ConnectionRole.MOVER
                 || (fencing.hasRemoteStore() && !(isRunIdUnknown() && fence != Fence.NONE))) {
-            handshake.reject("it has lost its fence, and the store of the topology cannot be read:"
-                    + " new connections wait for the store, because keys may have moved");
+            handshake.reject("the server has lost its fence, and the topology store is unreadable: keys may have moved,"
+                    + " so new connections are refused until the store is readable");
         } else {
-            CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.highestFenceIfUnreadable())
+            CompletableFuture<?> unused = writeIfNeeded(0)
+                    .thenCompose(written -> fencing.highestFenceIfUnreadable())
                     .thenAccept(known -> fencing.applyFence(handshake, Math.max(fence, known)));
         }
     }
@@ -195,7 +198,7 @@ final class FenceCheck {
      * Writes the fence if needed, so that connections can be admitted during a store outage. Always completes with
      * {@code storeVersion}.
      */
-    private CompletableFuture<Long> write(long storeVersion) {
+    private CompletableFuture<Long> writeIfNeeded(long storeVersion) {
         if (!needsWriting() || handshake.role() != ConnectionRole.ROUTER) {
             return CompletableFuture.completedFuture(storeVersion);
         }

@@ -21,10 +21,10 @@ import java.util.function.Consumer;
  * minimum version stored on that server. Confined to one event loop.
  */
 public final class Fencing implements Handshake.Step {
-    /** The start of the reason for refusing a server that has seen a newer topology. */
+    /** The prefix of the rejection reason when a server's fence is newer than this process's topology version. */
     public static final String FENCED_REASON_PREFIX = "it is fenced at version ";
 
-    /** How often a fenced-out connection checks whether the new routing table has arrived. */
+    /** How often a connection whose version is below the fence checks whether the new routing table has arrived. */
     private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int MAX_WARNINGS = 1000;
@@ -76,7 +76,7 @@ public final class Fencing implements Handshake.Step {
         } else if (fence <= handshake.currentVersion()) {
             handshake.restart(fence);
         } else if (handshake.role() == ConnectionRole.MOVER) {
-            handshake.reject(FENCED_REASON_PREFIX + fence + ", and this command works under version "
+            handshake.reject(FENCED_REASON_PREFIX + fence + ", but this command is using version "
                     + handshake.announcedVersion() + ": the topology has changed");
         } else if (!handshake.isDone()) {
             refreshTopology(handshake, fence);
@@ -98,9 +98,9 @@ public final class Fencing implements Handshake.Step {
         highestFence.accumulateAndGet(fence, Math::max);
         CompletableFuture<?> unused = readStoreVersion().whenComplete((stored, error) -> {
             if (error == null && stored < fence) {
-                handshake.reject(FENCED_REASON_PREFIX + fence + ", and the source has version " + stored
-                        + " only: publish the newest topology there with version " + fence + " or more;"
-                        + " only if no keys were moved, send DEL clockwise:fence to the server itself");
+                handshake.reject(FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored
+                        + ": publish the latest topology as version " + fence
+                        + " or higher; or, only if no keys were moved, run DEL clockwise:fence directly on the server");
             } else {
                 long timeoutNanos = error == null ? 2 * options.connectTimeout().toNanos() : 0;
                 awaitTable(handshake, fence, loop.ticker().nanoTime() + timeoutNanos);
@@ -132,7 +132,10 @@ public final class Fencing implements Handshake.Step {
         return version.whenCompleteAsync((found, error) -> timer.cancel(false), loop);
     }
 
-    /** Returns whether other processes can publish while this one cannot read the store. */
+    /**
+     * Returns whether the topology store is remote, in which case other processes may be able to publish while this
+     * process cannot read the store.
+     */
     boolean hasRemoteStore() {
         return source.isRemote();
     }

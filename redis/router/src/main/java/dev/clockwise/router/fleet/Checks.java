@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Checks(@Nullable Duration period, int bad, int good) {
 
-    /** The minimum period. More frequent checks would add noticeable load. */
+    /** The minimum interval between health checks. More frequent checks would add noticeable load. */
     public static final Duration SHORTEST = Duration.ofMillis(100);
 
     /** One check per second; a node is down after three failures and up after three successes. */
@@ -28,8 +28,8 @@ public record Checks(@Nullable Duration period, int bad, int good) {
      */
     public Checks {
         if (period != null && period.compareTo(SHORTEST) < 0) {
-            throw new IllegalArgumentException("the period of checks must be at least " + SHORTEST.toMillis()
-                    + " ms (was " + period.toMillis() + "): make it longer, or turn checks off");
+            throw new IllegalArgumentException("the health check period must be at least " + SHORTEST.toMillis()
+                    + " ms (was " + period.toMillis() + " ms): increase it, or disable health checks");
         }
         requireInRange("bad", bad);
         requireInRange("good", good);
@@ -37,8 +37,8 @@ public record Checks(@Nullable Duration period, int bad, int good) {
 
     private static void requireInRange(String name, int number) {
         if (number < 1 || number > 1000) {
-            throw new IllegalArgumentException(
-                    "checks: " + name + " must be from 1 to 1000 (was " + number + "): 3 is usual");
+            throw new IllegalArgumentException("the health check threshold \"" + name
+                    + "\" must be from 1 to 1000 (was " + number + "): the default is 3");
         }
     }
 }

@@ -165,7 +165,7 @@ public final class Fleet implements AutoCloseable {
     private void onReadmissionDone(Node node, @Nullable Throwable error) {
         String reason = error == null
                 ? "the keys written to fallback nodes were deleted"
-                : "it could not be made ready: " + error.getMessage();
+                : "readmitting the node failed: " + error.getMessage();
         state.updateHealth(node, health -> health.onReadmissionDone(error == null, reason));
     }
 
@@ -214,7 +214,7 @@ public final class Fleet implements AutoCloseable {
         acceptedTable = next;
         rejectionReason = null;
         if (next.isCluster()) {
-            publish(next); // the cluster has changed already
+            publish(next); // skip step 2, because Redis Cluster has already applied the change
             return;
         }
         if (next.holds()) {
@@ -288,19 +288,19 @@ public final class Fleet implements AutoCloseable {
     private void requireCompatiblePolicy(Revision revision) {
         if (options.policy() == FailurePolicy.REROUTE && cluster != null) {
             throw new IllegalArgumentException(
-                    "policy reroute cannot be used with a Redis Cluster, whose nodes serve only their"
-                            + " own slots: remove the policy");
+                    "\"policy: reroute\" cannot be used with a Redis Cluster, whose nodes serve only"
+                            + " their own slots: remove the setting");
         }
         if (options.policy() == FailurePolicy.REROUTE && revision.replication().isPresent()) {
             throw new IllegalArgumentException(
-                    "policy reroute cannot be used with a replicated topology, where replicas take over for a"
-                            + " node that is down: remove the policy");
+                    "\"policy: reroute\" cannot be used with a replicated topology, where replicas take"
+                            + " over for a node that is down: remove the setting");
         }
     }
 
     /**
-     * Reports that a server has seen a version that the store has not delivered. The router serves no keys until it has
-     * that version. Pass 0 to clear the condition.
+     * Reports that a server has seen a topology version that this router has not received from the store. With a
+     * replicated topology, the router serves no keys until it has that version. Pass 0 to clear the condition.
      *
      * @hidden internal
      */
@@ -323,7 +323,7 @@ public final class Fleet implements AutoCloseable {
     public FleetLoop in(EventLoop loop) {
         FleetLoop found = loops.get(loop);
         if (found == null) {
-            throw new IllegalArgumentException("the event loop must be one of this fleet's");
+            throw new IllegalArgumentException("the event loop does not belong to this fleet");
         }
         return found;
     }

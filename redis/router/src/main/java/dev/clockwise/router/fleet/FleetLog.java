@@ -25,7 +25,7 @@ public final class FleetLog implements FleetEvents {
     @Override
     public void onTopology(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            return; // clients are paused for the cutover, so MoveWaits logs it afterward
+            return; // clients are paused for the cutover, so logging is left to MoveWaits, after the move
         }
         if (revision.state() == Revision.State.COPYING) {
             LOG.info(
@@ -37,7 +37,7 @@ public final class FleetLog implements FleetEvents {
         Topology topology = revision.topology();
         if (revision.replication().isPresent()) {
             LOG.info(
-                    "topology of version {} is active, {} replicas: {}{}",
+                    "topology version {} is active, {} replicas: {}{}",
                     revision.version(),
                     revision.storedReplicas(),
                     describeSyncStates(revision.replication().get()),
@@ -47,7 +47,7 @@ public final class FleetLog implements FleetEvents {
             return;
         }
         LOG.info(
-                "topology of version {} is active, epoch {}, {}",
+                "topology version {} is active, epoch {}, {}",
                 revision.version(),
                 topology.epoch(),
                 Formatting.plural(topology.nodes().size(), "node"));
@@ -70,7 +70,7 @@ public final class FleetLog implements FleetEvents {
         Topology topology = revision.topology();
         if (topology.replicas() > 1 && revision.replication().isEmpty()) {
             LOG.warn(
-                    "{} has replicas: {}, but replication is not enabled: each key is written to its"
+                    "{} has \"replicas: {}\", but replication is not enabled: each key is written to its"
                             + " owner only; to enable it, run clockwise move --replicas {}",
                     subject,
                     topology.replicas(),

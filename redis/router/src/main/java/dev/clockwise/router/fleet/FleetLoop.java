@@ -36,8 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node connections and routing table of one event loop. All clients of the loop share one connection per node, so a
- * command never changes threads. Confined to that event loop.
+ * The node connections and routing table of one event loop. All clients of the loop share one connection per node and
+ * RESP version, so a command never changes threads. Confined to that event loop.
  *
  * @hidden internal
  */
@@ -55,12 +55,12 @@ public final class FleetLoop {
     private final NodeObserver observer;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private final ConnectionPool pool = new ConnectionPool(this);
-    private final Set<NodeConnection> exclusive = new LinkedHashSet<>();
+    private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
 
     /** For each node, one shared connection for each protocol in use. */
-    private final Map<Endpoint, List<NodeConnection>> shared = new LinkedHashMap<>();
+    private final Map<Endpoint, List<NodeConnection>> sharedByEndpoint = new LinkedHashMap<>();
 
-    /** The same lists keyed by node identity, for allocation-free lookup. */
+    /** The lists of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
     private final IdentityHashMap<Node, List<NodeConnection>> sharedByNode = new IdentityHashMap<>();
 
     private RoutingTable table;
@@ -166,7 +166,7 @@ public final class FleetLoop {
         List<NodeConnection> before = allShared();
         policy.onTopologyChange(this);
         pendingTables.removeIf(next -> next.version() <= table.version());
-        shared.keySet().removeIf(endpoint -> !isKnown(endpoint));
+        sharedByEndpoint.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
         dialer.meters()
                 .keep(Stream.concat(Stream.of(table), pendingTables.stream())
@@ -174,7 +174,7 @@ public final class FleetLoop {
                         .map(Node::id)
                         .collect(Collectors.toSet()));
         for (NodeConnection connection : before) {
-            if (!shared.containsKey(Endpoint.of(connection.node()))) {
+            if (!sharedByEndpoint.containsKey(Endpoint.of(connection.node()))) {
                 connection.close();
             } else if (connection.isDown()) {
                 // The new version may satisfy the node's fence (the minimum topology version that it accepts).
@@ -195,7 +195,7 @@ public final class FleetLoop {
 
     /** Disconnects the matching connections. Shared connections reconnect. */
     public void disconnect(String reason, Predicate<NodeConnection> filter) {
-        Stream.concat(allShared().stream(), exclusive.stream())
+        Stream.concat(allShared().stream(), exclusiveConnections.stream())
                 .filter(filter)
                 .toList()
                 .forEach(item -> item.drop(reason));
@@ -218,7 +218,7 @@ public final class FleetLoop {
     public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
         List<NodeConnection> connections = sharedByNode.get(node);
         if (connections == null) {
-            connections = shared.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
+            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
             sharedByNode.put(node, connections);
         }
         for (int i = 0; i < connections.size(); i++) {
@@ -250,16 +250,19 @@ public final class FleetLoop {
     /** Opens an exclusive connection, which the caller must close. It does not reconnect. */
     public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
         NodeConnection created = NodeConnection.exclusive(node, protocol, dialer, versions, broken -> {
-            if (shared.containsKey(Endpoint.of(node))) {
+            if (sharedByEndpoint.containsKey(Endpoint.of(node))) {
                 connectionTo(node).kill(broken);
             }
         });
-        exclusive.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
-        exclusive.add(created);
+        exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
+        exclusiveConnections.add(created);
         return created;
     }
 
-    /** Sets the validator that lets queued commands pass a newer fence if their route is unchanged. Thread-safe. */
+    /**
+     * Sets the validator that decides whether a queued command may still be sent after its node has started to require
+     * a newer topology version. Thread-safe.
+     */
     public void setRouteValidator(RouteValidator validator) {
         routeValidator = validator;
     }
@@ -271,11 +274,11 @@ public final class FleetLoop {
 
     /** Returns the existing shared connections to a node. */
     public List<NodeConnection> sharedConnections(Node node) {
-        return List.copyOf(shared.getOrDefault(Endpoint.of(node), List.of()));
+        return List.copyOf(sharedByEndpoint.getOrDefault(Endpoint.of(node), List.of()));
     }
 
     private List<NodeConnection> allShared() {
-        return shared.values().stream().flatMap(List::stream).toList();
+        return sharedByEndpoint.values().stream().flatMap(List::stream).toList();
     }
 
     /** Returns the status of a node's Sentinels. Thread-safe. */
@@ -357,9 +360,9 @@ public final class FleetLoop {
     void close() {
         closed = true;
         allShared().forEach(NodeConnection::abort);
-        shared.clear();
+        sharedByEndpoint.clear();
         sharedByNode.clear();
-        List.copyOf(exclusive).forEach(NodeConnection::abort);
-        exclusive.clear();
+        List.copyOf(exclusiveConnections).forEach(NodeConnection::abort);
+        exclusiveConnections.clear();
     }
 }

@@ -23,7 +23,9 @@ final class FleetState {
     private final FleetOptions options;
     private final Consumer<Node> onRecovering;
     private final Map<String, NodeHealth> healthById = new HashMap<>();
-    private final Map<String, String> reportedJoiners = new HashMap<>();
+    /** The last reported connection failure of each joining node, by node id. */
+    private final Map<String, String> reportedJoinFailures = new HashMap<>();
+
     private final ReachabilityTracker reachability = new ReachabilityTracker();
     private final Scheduler scheduler;
     private volatile RoutingTable table;
@@ -37,7 +39,7 @@ final class FleetState {
         /** Makes every event loop adopt the latest table. */
         void wake();
 
-        /** Runs a task when the failover wait expires. */
+        /** Runs a task after the failover wait, which is the time that commands may wait for a failover. */
         void afterFailoverWait(Runnable task);
     }
 
@@ -88,7 +90,7 @@ final class FleetState {
         if (next.version() <= table.version()) {
             return;
         }
-        reportedJoiners.clear();
+        reportedJoinFailures.clear();
         healthById.keySet().removeIf(id -> after.node(id).isEmpty());
         for (Node node : after.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
@@ -184,7 +186,10 @@ final class FleetState {
         }
     }
 
-    /** Stops serving keys until the table reaches a version that a server has reported. */
+    /**
+     * Records a topology version that a server has reported. With a replicated topology, no keys are served until the
+     * table reaches that version.
+     */
     void onNewerVersionSeen(long version) {
         updateReachability(tracker -> tracker.onVersionSeen(version));
     }
@@ -248,7 +253,7 @@ final class FleetState {
 
     private synchronized void reportUnreachableJoiner(Node node, String reason) {
         boolean isJoining = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
-        if (isJoining && !reason.equals(reportedJoiners.put(node.id(), reason))) {
+        if (isJoining && !reason.equals(reportedJoinFailures.put(node.id(), reason))) {
             options.events().forEach(events -> events.onUnreachableJoiner(node, reason));
         }
     }

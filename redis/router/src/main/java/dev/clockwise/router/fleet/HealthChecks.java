@@ -77,7 +77,8 @@ final class HealthChecks implements AutoCloseable {
                             node,
                             healthy
                                     ? NodeHealth::onCheckPassed
-                                    : health -> health.onFailure("it answers PING with " + Failure.sanitize(text)));
+                                    : health ->
+                                            health.onFailure("unexpected reply to PING: " + Failure.sanitize(text)));
                 },
                 failure -> report(node, health -> health.onFailure("no reply to PING")));
     }

@@ -101,8 +101,9 @@ final class HoldWatchdog implements TableWatcher {
                 .whenComplete((published, error) -> {
                     if (error == null) {
                         LOG.warn(
-                                "the hold of version {} passed its deadline, so this router ended the move: all keys"
-                                        + " stay where they were; check the mover and the clocks, then move again",
+                                "the hold (pause of requests) in topology version {} passed its"
+                                        + " deadline, so this router aborted the move: all keys stay where they"
+                                        + " were; check the mover and the system clocks, then run the move again",
                                 holdRevision.version());
                     } else if (source.current().version() == holdRevision.version()) {
                         onAbortFailed(holdRevision, error, firstTry);
@@ -114,8 +115,9 @@ final class HoldWatchdog implements TableWatcher {
         if (firstTry) {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             LOG.error(
-                    "the hold of version {} passed its deadline, and this router cannot end it ({}): commands on moving"
-                            + " keys will fail; run clockwise move --cancel, or let routers write to {}",
+                    "the hold (pause of requests) in topology version {} passed its deadline, and this"
+                            + " router cannot abort the move ({}): commands on moving keys will fail; run"
+                            + " clockwise move --cancel, or give the routers write access to {}",
                     holdRevision.version(),
                     cause == null ? error : cause.getMessage(),
                     source.name());

@@ -170,8 +170,9 @@ public final class Membership {
     }
 
     /**
-     * Returns whether an unfinished {@code recover} of release 1.0 has accepted data loss. That release did not record
-     * outages (failovers that may have left some keys without an in-sync copy).
+     * Returns whether a {@code recover} command from release 1.0 has accepted data loss and has not finished. This
+     * state must be inferred, because that release did not record outages (failovers that may have left some keys
+     * without an in-sync copy).
      */
     public boolean isInLegacyRecovery() {
         return replicationState.outages().isEmpty() && maxCopiesOutOfSync > replicationState.tolerated();
@@ -209,11 +210,11 @@ public final class Membership {
     List<Node> servingNodes() {
         List<Holder> inSync = holders().stream().filter(Holder::isInSync).toList();
         List<Holder> reachable = inSync.stream().filter(this::isReachable).toList();
-        List<Member> others = byId.values().stream()
+        List<Member> unavailable = byId.values().stream()
                 .filter(holder -> !holder.isInSync() || !isReachable(holder))
                 .map(Holder::member)
                 .toList();
-        return (replicationState.mayHoldAllCopies(revision.topology(), others) ? inSync : reachable)
+        return (replicationState.mayHoldAllCopies(revision.topology(), unavailable) ? inSync : reachable)
                 .stream().map(Holder::node).toList();
     }
 }

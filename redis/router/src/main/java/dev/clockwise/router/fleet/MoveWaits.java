@@ -9,7 +9,10 @@ import org.slf4j.LoggerFactory;
 public final class MoveWaits {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
-    /** Delays the log line after the cutover until the held commands have been sent. */
+    /**
+     * Delay between the end of a move and its log line, so that the commands paused for the cutover are sent and
+     * counted first.
+     */
     private static final long LOG_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final class MoveStats {
@@ -23,14 +26,14 @@ public final class MoveWaits {
 
     MoveWaits() {}
 
-    /** Records that a command was held for the given time. */
+    /** Records that a move paused a command for the given time. */
     public synchronized void add(long nanos) {
         commands++;
         latest.commands++;
         latest.longestNanos = Math.max(latest.longestNanos, nanos);
     }
 
-    /** Returns the total number of held commands, excluding commands pipelined behind them. */
+    /** Returns the total number of commands that moves have paused, excluding commands pipelined behind them. */
     public synchronized long commands() {
         return commands;
     }

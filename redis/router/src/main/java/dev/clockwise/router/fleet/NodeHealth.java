@@ -16,7 +16,7 @@ final class NodeHealth {
     private NodeState state;
     private int consecutiveFailures;
     private int consecutiveSuccesses;
-    private String reason = "not tried yet";
+    private String reason = "not checked yet";
 
     /**
      * Creates the state machine. An active node starts as up.
@@ -44,7 +44,8 @@ final class NodeHealth {
     void updateNode(Node updated) {
         node = updated;
         if (updated.isActive() == (state == NodeState.DRAINED)) {
-            transitionTo(updated.isActive() ? NodeState.UP : NodeState.DRAINED, "its weight is " + updated.weight());
+            transitionTo(
+                    updated.isActive() ? NodeState.UP : NodeState.DRAINED, "the node's weight is " + updated.weight());
         }
     }
 
@@ -96,12 +97,12 @@ final class NodeHealth {
     private void onSuccess(int successes) {
         consecutiveFailures = 0;
         if (state == NodeState.SUSPECT) {
-            transitionTo(NodeState.UP, "it is responding");
+            transitionTo(NodeState.UP, "the node is responding");
         } else if (state == NodeState.DOWN) {
             consecutiveSuccesses += successes;
             if (consecutiveSuccesses >= checks.good()) {
                 consecutiveSuccesses = 0;
-                transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "it is responding again");
+                transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "the node is responding again");
             }
         }
     }

@@ -6,9 +6,10 @@ import java.util.Map;
  * One router's local observations of a replicated fleet.
  *
  * @param unreachable the connection error of each unreachable server
- * @param newestSeenVersion the highest version that a server has reported and the store has not delivered
+ * @param newestSeenVersion the highest topology version that a server has reported but this router has not yet read
+ *     from the topology store
  * @param awaitingFailover whether the last change is recent enough that commands wait for a failover or promotion
- * @param changeCount the number of changes so far
+ * @param changeCount the number of times that these observations have changed
  */
 record ReachabilitySnapshot(
         Map<String, String> unreachable, long newestSeenVersion, boolean awaitingFailover, long changeCount) {

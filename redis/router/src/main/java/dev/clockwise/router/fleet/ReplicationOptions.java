@@ -49,16 +49,15 @@ public record ReplicationOptions(
     }
 
     /** Returns a copy with the given handling of lost keys. */
-    public ReplicationOptions withLostKeys(LostKeys other) {
-        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, other);
+    public ReplicationOptions withLostKeys(LostKeys newLostKeys) {
+        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, newLostKeys);
     }
 
     /** Validates the options. */
     public ReplicationOptions {
         if (minInSync < 0 || largestKey < 1) {
-            throw new IllegalArgumentException(
-                    "replication needs a write quorum of 0 or more and a largest key of 1 byte or more (was "
-                            + minInSync + " and " + largestKey + "): raise them");
+            throw new IllegalArgumentException("minInSync must be at least 0 (was " + minInSync
+                    + "), and largestKey must be at least 1 byte (was " + largestKey + ")");
         }
     }
 

@@ -21,7 +21,10 @@ public final class RoutingTable {
     private final Placement placement;
     private final List<Node> active;
 
-    /** The ids of the nodes whose keys go to fallback nodes. Empty unless the policy is reroute. */
+    /**
+     * The ids of the nodes whose keys go to fallback nodes. Empty unless the failure policy is
+     * {@link FailurePolicy#REROUTE}.
+     */
     private final Set<String> ejected;
 
     private final Set<String> returning;

@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  */
 final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
-    private static final String REPLICA_REASON = "it is a replica: point its address at the primary";
+    /** The server module's {@code NodeFault} classifies this reason by its prefix, "it is a". */
+    private static final String REPLICA_REASON = "it is a replica: point the node's address at the primary";
 
     private final Collection<FleetLoop> loops;
     private final BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing;
@@ -81,7 +82,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
             for (FleetLoop loop : loops) {
                 loop.eventLoop()
                         .execute(() -> loop.disconnect(
-                                "its address now points to another server",
+                                "the node's address now points to another server",
                                 candidate -> candidate.runId().equals(previousRunId)
                                         && NodeAddress.of(candidate.node()).equals(handshake.address())));
             }
@@ -140,7 +141,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
             @Override
             public void onTimeout(Node node) {
-                disconnect(node, "it has stopped answering", NodeConnection::isBlocked);
+                disconnect(node, "the server stopped responding", NodeConnection::isBlocked);
             }
 
             @Override

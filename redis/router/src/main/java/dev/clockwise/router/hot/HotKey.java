@@ -39,9 +39,10 @@ public final class HotKey {
     }
 
     /**
-     * Returns the time after which a cached reply must have been validated, so that the client reads its own writes.
+     * Returns the later of the client's barrier (see {@link NearCacheReader}) and the key's last write. A cached reply
+     * must have been validated after this time, so that the client reads its own writes.
      */
-    long minReadNanos(long clientBarrierNanos) {
+    long readBarrierNanos(long clientBarrierNanos) {
         return later(clientBarrierNanos, writtenAtNanos.get());
     }
 

@@ -112,7 +112,7 @@ public final class NearCache implements TableWatcher {
         long validatedAtNanos = tracker.validatedAtNanos;
         CachedReply reply = key.replies.get(query);
         boolean valid = reply != null
-                && validatedAtNanos - key.minReadNanos(clientBarrierNanos) > 0
+                && validatedAtNanos - key.readBarrierNanos(clientBarrierNanos) > 0
                 && nowNanos - validatedAtNanos < leaseNanos
                 && reply.isValidAt(nowNanos);
         if (valid) {
@@ -127,13 +127,13 @@ public final class NearCache implements TableWatcher {
      */
     public void requestFill(
             HotKey key, CacheableRead query, long clientBarrierNanos, Consumer<@Nullable CachedReply> callback) {
-        long minReadNanos = key.minReadNanos(clientBarrierNanos);
+        long readBarrierNanos = key.readBarrierNanos(clientBarrierNanos);
         loop.eventLoop().execute(() -> {
             TrackingConnection tracker = key.tracker;
             if (tracker == null) {
                 callback.accept(null);
             } else {
-                tracker.requestFill(new TrackingConnection.FillRequest(key, query, minReadNanos, callback));
+                tracker.requestFill(new TrackingConnection.FillRequest(key, query, readBarrierNanos, callback));
             }
         });
     }
@@ -205,19 +205,19 @@ public final class NearCache implements TableWatcher {
     void onTrackerLost(TrackingConnection tracker, @Nullable String errorReply) {
         long nowNanos = loop.nanoTime();
         Retry last = retries.get(tracker.node.id());
-        // The wait doubles while trackers fail within a few leases.
+        // Double the retry delay if the tracker has failed again within a few lease periods.
         long previousWaitNanos =
                 last == null || nowNanos - last.atNanos() > BACKOFF_RESET_LEASES * leaseNanos ? 0 : last.waitNanos();
         boolean rejected = errorReply != null && !errorReply.startsWith("BUSY ");
         long waitNanos = rejected ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * previousWaitNanos));
         if (waitNanos == BYPASS_NANOS && previousWaitNanos < BYPASS_NANOS) {
             LOG.warn(
-                    "the near cache cannot track keys at node {}, so their reads go to the node: {}",
+                    "the near cache cannot track keys on node {}, so reads of those keys are not cached: {}",
                     tracker.node.quotedId(),
                     rejected
-                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.sanitize(String.valueOf(errorReply))
-                                    + ")"
-                            : "it does not answer within half a lease; raise the lease");
+                            ? "allow CLIENT TRACKING and TOUCH on that node ("
+                                    + Failure.sanitize(String.valueOf(errorReply)) + ")"
+                            : "the node did not reply within half of the near cache lease; raise the lease");
         }
         retries.put(tracker.node.id(), new Retry(nowNanos + waitNanos, waitNanos));
         close(tracker);

@@ -13,13 +13,14 @@ public record NearCacheOptions(Duration lease, long bytes) {
     /** The minimum lease. A round trip to a node must take less than half of the lease. */
     public static final Duration MIN_LEASE = Duration.ofMillis(10);
 
-    /** A lease of 100 ms, and 16 MiB. */
+    /** A lease of 100 ms and a memory limit of 16 MiB. */
     public static final NearCacheOptions DEFAULT = new NearCacheOptions(Duration.ofMillis(100), 16 << 20);
 
     public NearCacheOptions {
         if (lease.compareTo(MIN_LEASE) < 0 || bytes < 1) {
-            throw new IllegalArgumentException("a near cache needs a lease of at least " + MIN_LEASE.toMillis()
-                    + " ms and some memory (was " + lease.toMillis() + " ms and " + bytes + " bytes): raise them");
+            throw new IllegalArgumentException(
+                    "the near cache lease must be at least " + MIN_LEASE.toMillis() + " ms (was " + lease.toMillis()
+                            + " ms), and the memory limit must be positive (was " + bytes + " bytes)");
         }
     }
 }

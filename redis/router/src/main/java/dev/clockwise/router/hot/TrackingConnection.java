@@ -39,10 +39,11 @@ import org.jspecify.annotations.Nullable;
 final class TrackingConnection implements PushListener {
 
     /**
-     * A read that needs a fill sent after {@code minReadNanos}. The callback receives null if the read must go to the
-     * node.
+     * A read that is waiting for a cache fill. Only a fill sent after {@code readBarrierNanos} can answer it. The
+     * callback receives null if the read must go to the node.
      */
-    record FillRequest(HotKey key, CacheableRead query, long minReadNanos, Consumer<@Nullable CachedReply> callback) {}
+    record FillRequest(
+            HotKey key, CacheableRead query, long readBarrierNanos, Consumer<@Nullable CachedReply> callback) {}
 
     private record Fill(HotKey key, CacheableRead query) {}
 
@@ -194,7 +195,7 @@ final class TrackingConnection implements PushListener {
             completeRequests(
                     request -> request.key() == key
                             && request.query().equals(fill.query())
-                            && sentAtNanos - request.minReadNanos() > 0,
+                            && sentAtNanos - request.readBarrierNanos() > 0,
                     cachedReply);
         }
     }

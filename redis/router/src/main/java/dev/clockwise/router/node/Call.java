@@ -48,7 +48,8 @@ public abstract class Call {
     }
 
     /**
-     * Requests an end marker, which is needed if the reply could be mistaken for several replies. Returns this call.
+     * If {@code needed} is true, sends a marker command after this call to show where its reply ends. Used for a reply
+     * that could be mistaken for several replies. Returns this call.
      */
     public final Call withEndMarkerIf(boolean needed) {
         needsEndMarker = needed;

@@ -42,7 +42,7 @@ final class CallQueue implements PendingCalls.Listener {
     private final MemoryBudget.Account account;
 
     private final Runnable onExpiry;
-    private long heldBytes;
+    private long reservedBytes;
     private @Nullable NodeLink link;
     /** Whether the channel has completed its handshake. */
     private boolean serving;
@@ -162,13 +162,13 @@ final class CallQueue implements PendingCalls.Listener {
         if (size < MemoryBudget.GRANULARITY_BYTES) {
             return true;
         }
-        if (!account.trySetUsage(heldBytes + size)) {
+        if (!account.trySetUsage(reservedBytes + size)) {
             return false;
         }
-        heldBytes += size;
+        reservedBytes += size;
         call.whenDone(() -> {
-            heldBytes -= size;
-            account.setUsage(heldBytes);
+            reservedBytes -= size;
+            account.setUsage(reservedBytes);
         });
         return true;
     }
@@ -200,7 +200,7 @@ final class CallQueue implements PendingCalls.Listener {
     void startServing(boolean mayWrite) {
         serving = true;
         carriesWrites = mayWrite;
-        cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("it was busy") : cause;
+        cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("the server was busy") : cause;
     }
 
     void sendWaiting(NodeLink channel) {
@@ -251,10 +251,10 @@ final class CallQueue implements PendingCalls.Listener {
         Call call = calls.pollSent();
         if (call == null) {
             reply.release();
-            from.fail(DisconnectReason.of("it sent an unexpected reply"));
+            from.fail(DisconnectReason.of("the server sent an unexpected reply"));
         } else if (call.isDone()) {
             reply.release();
-            if (!calls.hasTimedOut()) {
+            if (!calls.hasTimedOutCalls()) {
                 guard.clearInDoubt();
             }
         } else {

@@ -71,8 +71,8 @@ final class ConnectionKiller {
             return sendAndGetError(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
                     .<@Nullable DisconnectReason>thenApply(error -> error.contains("does not exist")
                             ? null
-                            : DisconnectReason.of("its connection " + id.id()
-                                    + " may still deliver an old write, and CLIENT KILL answered "
+                            : DisconnectReason.of("old connection " + id.id()
+                                    + " may still deliver a delayed write, and CLIENT KILL failed with "
                                     + Failure.sanitize(killError) + "; allow +client|kill"));
         });
     }

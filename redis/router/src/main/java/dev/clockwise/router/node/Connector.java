@@ -220,10 +220,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         } else if (result instanceof Handshake.Outdated outdated) {
             failRoutedBefore(outdated.minVersion());
             if (!opened.isClosed()) {
-                replaceChannel(
-                        opened,
-                        queue.cause()); // a mover may be about to kill this channel, because its client name has an
-                // old version
+                replaceChannel(opened, queue.cause()); // a mover may kill a channel with an outdated name
             }
         } else {
             guard.onHandshakeAccepted(completed);

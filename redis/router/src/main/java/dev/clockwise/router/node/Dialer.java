@@ -131,7 +131,7 @@ public final class Dialer {
 
     private void connect(NodeAddress address, NodeLink link, boolean forClient) {
         if (address.host().equals(NodeAddress.UNKNOWN_HOST)) {
-            link.fail(DisconnectReason.of("the cluster knows no address for it"));
+            link.fail(DisconnectReason.of("the cluster reports no address for this node"));
             return;
         }
         if (forClient && !environment.descriptors().tryAcquireForConnection()) {
@@ -191,7 +191,7 @@ public final class Dialer {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            link.fail(DisconnectReason.of("it closed the connection during the TLS handshake"));
+            link.fail(DisconnectReason.of("the server closed the connection during the TLS handshake"));
         }
 
         @Override

@@ -2,7 +2,7 @@ package dev.clockwise.router.node;
 
 /** Why a channel was closed or could not be opened. {@code text} is a human-readable line. */
 record DisconnectReason(Kind kind, String text) {
-    static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "it is busy running a script");
+    static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
     static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
 
     /** The categories that the router handles differently. */

@@ -38,7 +38,8 @@ public final class InDoubtConnections {
         } else if (!warned) {
             warned = true;
             LOG.warn(
-                    "the server at {} does not report the ids of connections, so a late write may undo a newer one: allow +client|info and +client|kill",
+                    "the server at {} does not report connection ids, so a delayed write could overwrite"
+                            + " a newer one: allow +client|info and +client|kill",
                     server);
         }
     }

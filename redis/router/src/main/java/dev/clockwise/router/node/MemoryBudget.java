@@ -136,7 +136,8 @@ public final class MemoryBudget {
                 > totalLimit) {
             Account victim = growing;
             long fair = fairShare();
-            // A normal request may evict accounts smaller than its own, but a large request may evict only larger ones.
+            // An account that has grown beyond the backlog limit can evict only larger accounts, unless it is
+            // unevictable.
             long threshold =
                     Math.max(fair, growing.evict != null && growing.bytes > backlogLimit() ? growing.bytes : 0);
             long lowestRank = Long.MAX_VALUE;

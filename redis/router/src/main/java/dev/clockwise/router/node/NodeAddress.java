@@ -71,8 +71,9 @@ public record NodeAddress(
                     + " serves only Redis: keep your memcached proxy for this pool; nothing was changed");
         }
         if (EMBEDDED.equals(node.address())) {
-            throw new IllegalArgumentException("node " + node.quotedId() + " is embedded, and has no server now:"
-                    + " serve its file with clockwise up -t FILE; nothing was changed");
+            throw new IllegalArgumentException(
+                    "node " + node.quotedId()
+                            + " is embedded, and its server is not running: start it with clockwise up -t FILE; nothing was changed");
         }
         NodeAddress parsed = SentinelAddress.parse(node, text);
         if (parsed != null) {

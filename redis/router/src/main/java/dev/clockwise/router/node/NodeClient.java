@@ -52,21 +52,24 @@ public interface NodeClient {
     CompletableFuture<Value> send(byte[]... arguments);
 
     /** Returns the exception for an error reply. */
-    default RuntimeException errorException(String command, String error) {
-        return new CommandFailure(error, true);
+    default RuntimeException toException(String command, String errorReply) {
+        return new CommandFailure(errorReply, true);
     }
 
-    /** Sends a command that {@code RespConversions.command} encodes. An error reply fails the result with its {@link #errorException}. */
+    /**
+     * Encodes a command with {@code RespConversions.command} and sends it. An error reply fails the future with the
+     * exception from {@link #toException}.
+     */
     default CompletableFuture<Value> execute(Object... parts) {
         return execute(RespConversions.command(parts));
     }
 
-    /** Sends an encoded command. An error reply fails the result with its {@link #errorException}. */
+    /** Sends an encoded command. An error reply fails the future with the exception from {@link #toException}. */
     default CompletableFuture<Value> execute(byte[][] arguments) {
         byte[] name = arguments[0];
         return send(arguments).thenApply(reply -> {
             if (reply instanceof Value.Error error) {
-                throw errorException(new String(name, StandardCharsets.UTF_8), error.text());
+                throw toException(new String(name, StandardCharsets.UTF_8), error.text());
             }
             return reply;
         });

@@ -100,7 +100,8 @@ public final class NodeConnection {
     }
 
     /**
-     * Registers a listener for push messages. A router connection becomes an observer, which is exempt from fencing.
+     * Registers a listener for push messages. Unless the connection belongs to a mover, its role becomes
+     * {@link ConnectionRole#OBSERVER}, which is exempt from fencing.
      */
     public void setPushListener(PushListener listener) {
         connector.setPushListener(listener);
@@ -148,7 +149,7 @@ public final class NodeConnection {
 
     /** Returns whether a blocking command is in flight. */
     public boolean isBlocked() {
-        return calls.hasBlocked();
+        return calls.hasBlockingCall();
     }
 
     /** Returns the number of queued and in-flight calls. */
@@ -239,7 +240,7 @@ public final class NodeConnection {
      */
     public void kill(ConnectionId id) {
         send(ConnectionKiller.killCall(id, dead -> {
-            if (!dead && (!isReady() || calls.hasTimedOut())) {
+            if (!dead && (!isReady() || calls.hasTimedOutCalls())) {
                 dialer.inDoubtConnections(NodeAddress.of(node), id.runId()).add(id);
             }
         }));

@@ -46,7 +46,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private static final String CONNECTION_REFUSED = "Connection refused";
 
-    /** The part of a dropped push message that is kept to identify its Pub/Sub channel. */
+    /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
     private static final int DROPPED_PREFIX_BYTES = 1 << 10;
 
     private final Listener listener;
@@ -172,7 +172,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 }
             }
         } catch (ProtocolException e) {
-            fail(DisconnectReason.of("it violated the protocol: " + e.getMessage()));
+            fail(DisconnectReason.of("the server violated the protocol: " + e.getMessage()));
         }
         unread = ReadBuffers.keepUnread(unread);
         if (droppedPrefix != null || reader.minFrameBytes() > maxReplyBytes) {
@@ -220,7 +220,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "it closed the connection"));
+        fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "the server closed the connection"));
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
         account.setUsage(0);

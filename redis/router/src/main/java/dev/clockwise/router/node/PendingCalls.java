@@ -79,7 +79,7 @@ final class PendingCalls {
         return timedOut.size() + sent.size();
     }
 
-    boolean hasTimedOut() {
+    boolean hasTimedOutCalls() {
         return !timedOut.isEmpty();
     }
 
@@ -92,7 +92,7 @@ final class PendingCalls {
     }
 
     /** Returns whether a blocking command is in flight. */
-    boolean hasBlocked() {
+    boolean hasBlockingCall() {
         return sent.stream().anyMatch(call -> call.maxBlockNanos() > 0);
     }
 

@@ -13,8 +13,8 @@ public interface PushListener {
     /**
      * Handles a push message.
      *
-     * @return true if the message is the reply to the oldest call, as for SUBSCRIBE, which then owns the buffer; false
-     *     if this listener has taken ownership
+     * @return true if the message is the reply to the oldest call (such as SUBSCRIBE), in which case that call takes
+     *     ownership of the buffer; false if this listener has taken ownership
      */
     boolean onPush(ByteBuf message);
 

@@ -4,7 +4,8 @@ import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Gives a connection access to its owner's topology version. Called in the connection's event loop.
+ * Supplies a connection with the topology version of the router or mover that uses it. Called in the connection's event
+ * loop.
  *
  * @hidden internal
  */

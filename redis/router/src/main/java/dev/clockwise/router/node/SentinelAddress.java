@@ -39,12 +39,11 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
         Matcher parts = PARTS.matcher(text.substring(scheme.end()));
         if (!parts.matches() || node.address() == null) {
             throw invalidAddress(
-                    node,
-                    "write redis-sentinel://HOST:PORT,HOST:PORT/NAME as its address; " + NodeAddress.ENCODING_HINT);
+                    node, "use the form redis-sentinel://HOST:PORT,HOST:PORT/NAME; " + NodeAddress.ENCODING_HINT);
         }
         String[] hosts = parts.group("hosts").split(",", -1);
         if (hosts.length > MAX_SENTINELS) {
-            throw invalidAddress(node, "name at most " + MAX_SENTINELS + " Sentinels (was " + hosts.length + ")");
+            throw invalidAddress(node, hosts.length + " Sentinels are listed, but the limit is " + MAX_SENTINELS);
         }
         String prefix = scheme.group(1) + "://";
         String login = sentinelLogin(node, parts.group("options"));
@@ -71,7 +70,9 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
             Matcher option = OPTION.matcher(text);
             if (!option.matches()) {
                 throw invalidAddress(
-                        node, "its only options are sentinel-password and sentinel-user; write & in them as %26");
+                        node,
+                        "the only options are sentinel-password and sentinel-user; in their values,"
+                                + " write & as %26");
             }
             login.put(option.group(1), option.group(2));
         }

@@ -42,6 +42,7 @@ final class EvictionRepair {
                 });
     }
 
+    /** Publishes a new topology version if any servers are marked, and then restores their replication state. */
     void check(Membership membership) {
         Map<Holder, byte[]> marked = new LinkedHashMap<>(markers);
         markers.clear();

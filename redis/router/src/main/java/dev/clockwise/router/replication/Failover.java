@@ -158,7 +158,7 @@ final class Failover {
             } else {
                 publisher.reportProblem(
                         restarted.isEmpty()
-                                ? "this router reaches no node: check its network, or start the nodes"
+                                ? "this router cannot reach any node: check its network, or start the nodes"
                                 : "every node has restarted or is down, so data may be lost: start all"
                                         + " nodes, and run clockwise recover");
             }
@@ -195,7 +195,7 @@ final class Failover {
             publish(membership, List.of(withoutOutage.get()));
         } else if (isUnreachableFor(down.get(0), REPORT_DELAY_NANOS)) {
             publisher.reportProblem(describe(membership, down, "down")
-                    + ", and a failover could make keys unavailable, so it waits for router "
+                    + ", but a failover could make keys unavailable and is blocked by router "
                     + (outdated.isEmpty()
                             ? Formatting.list(
                                             routers.routersThatReach(down.get(0).server()), MAX_LISTED)
@@ -228,9 +228,9 @@ final class Failover {
     /**
      * Returns the replication state with the given nodes marked as failed.
      *
-     * <p>Hinted handoff is disabled during the cutover of a move that turns replication off. The mover has already
-     * recorded the next version on the servers, so they would not register hints for that version and would discard
-     * them later.
+     * <p>Hinted handoff (recording the keys that a failed node misses) is disabled during the cutover of a move that
+     * turns replication off. The mover has already recorded the next version on the servers, so they would not register
+     * hints for that version and would discard the hints later.
      */
     private static Replication withNodesFailed(Membership membership, List<Holder> down) {
         Revision revision = membership.revision();

@@ -55,8 +55,8 @@ public final class LargeKeyGuard {
         if (bytes > WARN_THRESHOLD_BYTES && loop.nanoTime() - nextLogNanos >= 0) {
             nextLogNanos = loop.nanoTime() + LOG_INTERVAL_NANOS;
             LOG.warn(
-                    "key {} has {}, and each write copies all of it to its replicas: split it, or use"
-                            + " native Redis replication",
+                    "key {} is large ({}), and each write copies the whole value to the replicas: split"
+                            + " the key, or use native Redis replication",
                     Formatting.key(key, 0, key.length),
                     Formatting.bytes(bytes));
         }
@@ -84,9 +84,8 @@ public final class LargeKeyGuard {
 
     private RefusedException tooLarge(String subject, byte[] key, int bytes) {
         meter.tooLarge.increment();
-        return new RefusedException(
-                "KEYTOOLARGE " + subject + " " + Formatting.key(key, 0, key.length) + " has " + bytes
-                        + " bytes, and a replicated key may have " + maxKeyBytes
-                        + ": nothing was sent; shrink or split it, or raise replication.largestKey");
+        return new RefusedException("KEYTOOLARGE " + subject + " " + Formatting.key(key, 0, key.length) + " has "
+                + bytes + " bytes, but the limit for a replicated key is " + maxKeyBytes
+                + ": nothing was sent; shrink or split it, or raise replication.largestKey");
     }
 }

@@ -66,8 +66,8 @@ final class MembershipPublisher {
 
     private void onPublishFailed(Membership membership, String description, Throwable error) {
         reportProblem("this router cannot publish that " + description + " ("
-                + ReplicationException.of(error).text() + "): check that it reaches " + source.name()
-                + " and may write there");
+                + ReplicationException.of(error).text() + "): check its connection and write access to "
+                + source.name());
         loop.schedule(
                 RETRY_DELAY_NANOS,
                 () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);

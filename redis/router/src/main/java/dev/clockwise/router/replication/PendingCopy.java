@@ -49,7 +49,7 @@ final class PendingCopy {
     /** The earliest time of the next attempt after a rejection. */
     long notBeforeNanos;
 
-    String lastError = "its replicas did not answer";
+    String lastError = "the key's replicas did not reply";
 
     /** The next copy of the same key in one batch. */
     @Nullable

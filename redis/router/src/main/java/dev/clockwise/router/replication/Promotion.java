@@ -179,7 +179,8 @@ final class Promotion {
     private static String describeDeletions(Resync resync) {
         return resync.deletedCopies() == 0
                 ? ""
-                : "; deleted " + Formatting.plural(resync.deletedCopies(), "old copy", "old copies") + " of lost keys";
+                : "; deleted " + Formatting.plural(resync.deletedCopies(), "stale copy", "stale copies")
+                        + " of lost keys";
     }
 
     /**
@@ -194,7 +195,7 @@ final class Promotion {
             publisher.propose(
                     membership,
                     membership.replicationState().withFailed(failedHolder.member(), membership.version() + 1),
-                    error.text() + "; it is out of sync again, and will rejoin later",
+                    error.text() + "; the node is out of sync again, and will rejoin later",
                     () -> {});
         } else if (publisher.canPropose(membership) && error.kind() != ReplicationException.Kind.NEWER_VERSION) {
             publisher.reportProblem("the resync" + (joining.isEmpty() ? "" : " of " + names(joining))

@@ -96,7 +96,7 @@ final class RejoinDetector {
                             PROBE_INTERVAL_NANOS - Math.floorMod(loop.nanoTime(), PROBE_INTERVAL_NANOS),
                             () -> probing.remove(holder.server()));
                     if (error != null && ReplicationException.of(error).kind() == ReplicationException.Kind.REFUSED) {
-                        publisher.reportProblem(holder + " stays out of sync, because a server refuses a command ("
+                        publisher.reportProblem(holder + " stays out of sync, because a server rejected a command ("
                                 + ReplicationException.of(error).text()
                                 + "): check the ACL and the state of the nodes");
                     }
@@ -118,7 +118,7 @@ final class RejoinDetector {
             } else {
                 replicationState = replicationState.withRestarted(id, incarnation.name(), incarnation.previous());
                 boolean empty = replicationState.member(id).orElseThrow().missing() == Member.Missing.ALL;
-                changes.add(entry.getKey() + (empty ? " is back, empty" : " has restarted"));
+                changes.add(entry.getKey() + (empty ? " is back without its data" : " has restarted"));
             }
         }
         if (!changes.isEmpty()) {

@@ -15,7 +15,7 @@ public final class ReplicationException extends RuntimeException {
     /**
      * The reason for rejecting a server that has restarted or was flushed, as shown by a changed {@link Incarnation}.
      */
-    public static final String DATA_LOST_REASON = "it has restarted or was flushed, so it may lack keys";
+    public static final String DATA_LOST_REASON = "the server has restarted or was flushed, so it may lack keys";
 
     public enum Kind {
         /** The key must be read from the source again, which can be done immediately. */
@@ -71,7 +71,7 @@ public final class ReplicationException extends RuntimeException {
                 kind,
                 switch (kind) {
                     case DATA_LOST -> DATA_LOST_REASON;
-                    case EVICTED -> "it has evicted its replication state, which a router will restore";
+                    case EVICTED -> "the server has evicted its replication state, which a router will restore";
                     default -> Failure.sanitize(error);
                 });
     }
@@ -101,7 +101,10 @@ public final class ReplicationException extends RuntimeException {
         return cause;
     }
 
-    /** Adds the server's name to a failure. Exceptions of other types are returned unchanged. */
+    /**
+     * Adds the server's name to a replication failure. NEWER_VERSION failures and exceptions of other types keep their
+     * message.
+     */
     static RuntimeException withHolder(Holder holder, Throwable throwable) {
         Throwable cause = unwrap(throwable);
         if (cause instanceof ReplicationException replicationError && replicationError.kind != Kind.NEWER_VERSION) {

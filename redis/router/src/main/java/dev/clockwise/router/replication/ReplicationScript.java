@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls the operations of {@code node.lua}, the server-side part of the replication protocol. Use
- * {@link ReplicationException#of} to classify a failure.
+ * Calls the operations of {@code node.lua}, the server-side part of the replication protocol. A {@link Holder} is a
+ * server that stores copies of keys. Use {@link ReplicationException#of} to classify a failure.
  */
 public final class ReplicationScript {
 

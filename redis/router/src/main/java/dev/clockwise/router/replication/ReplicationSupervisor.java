@@ -41,10 +41,13 @@ public final class ReplicationSupervisor implements TableWatcher {
 
     private final Set<String> pollsInFlight = new HashSet<>();
 
-    /** The versions that servers have reported and the store has not delivered, by server. */
+    /**
+     * The topology versions that servers have reported but this router has not yet read from the topology store, by
+     * server.
+     */
     private final Map<String, Long> newerVersions = new HashMap<>();
 
-    private final AtomicBoolean reading = new AtomicBoolean();
+    private final AtomicBoolean refreshInProgress = new AtomicBoolean();
     private long version = -1;
     private List<String> polledUnreachable = List.of();
     private long ticks;
@@ -68,9 +71,9 @@ public final class ReplicationSupervisor implements TableWatcher {
 
     /** Rereads the topology store after a server has reported a newer version. Thread-safe. */
     public void refreshTopology() {
-        if (reading.compareAndSet(false, true)) {
+        if (refreshInProgress.compareAndSet(false, true)) {
             CompletionStage<?> unused = source.read()
-                    .whenComplete((revision, error) -> loop.schedule(TICK_NANOS, () -> reading.set(false)));
+                    .whenComplete((revision, error) -> loop.schedule(TICK_NANOS, () -> refreshInProgress.set(false)));
         }
     }
 

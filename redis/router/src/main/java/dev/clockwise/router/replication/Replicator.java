@@ -88,10 +88,10 @@ public final class Replicator implements TableWatcher {
     private List<PendingCopy> awaitingRetry = new ArrayList<>();
 
     private long latestTimerId;
-    private long timerNanos = Long.MAX_VALUE;
+    private long timerDelayNanos = Long.MAX_VALUE;
     private long backlogBytes;
     private long reportedBytes;
-    private boolean dropping;
+    private boolean dropLogged;
 
     /**
      * Creates a replicator. {@code onNewerVersion} runs when a server reports a topology version that this loop does
@@ -145,8 +145,8 @@ public final class Replicator implements TableWatcher {
     }
 
     /**
-     * Raises the primary's topology version if this is the first write under it (rule K2). Call this just before
-     * sending a command on a dedicated connection.
+     * Records the membership's topology version on the primary, if this is the first write under that version (rule
+     * K2). Call this just before sending a command on a dedicated connection.
      */
     public WriteContext recordVersion(NodeConnection connection, Membership membership) {
         if (membership.version() != version) {
@@ -305,14 +305,14 @@ public final class Replicator implements TableWatcher {
     private void complete(PendingCopy copy, int replicas) {
         backlogBytes -= copy.bytes();
         if (!copy.versionRecorded.isDone() || copy.versionRecorded.isCompletedExceptionally()) {
-            failCallback(copy, "its primary did not accept the topology version");
+            failCallback(copy, "the key's primary did not accept the topology version");
         }
         Callback callback = copy.callback;
         if (callback != null) {
             callback.onCopied(replicas);
         }
         if (backlogBytes == 0) {
-            dropping = false;
+            dropLogged = false;
             updateBacklogMetric();
         }
     }
@@ -336,8 +336,8 @@ public final class Replicator implements TableWatcher {
 
     /** Schedules a retry, unless one with the same or a shorter delay is already scheduled. */
     private void scheduleRetry(long delayNanos) {
-        if (delayNanos < timerNanos) {
-            timerNanos = delayNanos;
+        if (delayNanos < timerDelayNanos) {
+            timerDelayNanos = delayNanos;
             long timerId = ++latestTimerId;
             Runnable task = () -> {
                 if (timerId == latestTimerId && !loop.isClosed()) {
@@ -354,7 +354,7 @@ public final class Replicator implements TableWatcher {
 
     private void retry() {
         RoutingTable table = loop.table();
-        timerNanos = Long.MAX_VALUE;
+        timerDelayNanos = Long.MAX_VALUE;
         List<PendingCopy> due = awaitingRetry;
         awaitingRetry = new ArrayList<>();
         long nowNanos = loop.nanoTime();
@@ -386,7 +386,7 @@ public final class Replicator implements TableWatcher {
         boolean primaryUnchanged = membership.version() - copy.membership.version() <= 1
                 || replicaSet.hasSamePrimarySince(copy.membership.version());
         if (primary == null || !primary.server().equals(copy.primary.server()) || !primaryUnchanged) {
-            failCallback(copy, "its primary has changed");
+            failCallback(copy, "the key's primary has changed");
         } else if (replicaSet.inSyncCount() < loop.options().replication().quorum(replicaSet.copyCount())) {
             failCallback(copy, "too few copies are in sync");
         } else if (unreachable != null && !membership.isAwaitingFailover()) {
@@ -421,16 +421,16 @@ public final class Replicator implements TableWatcher {
         Node owner = RoutePlanner.ownerOf(table, copy.key);
         if (table.version() != copy.membership.version() + 1
                 || !MovingKeys.server(owner).equals(copy.primary.server())) {
-            failCallback(copy, "its owner may have changed");
+            failCallback(copy, "the key's owner may have changed");
         }
         complete(copy, 0);
     }
 
     private void drop(PendingCopy copy, String reason) {
-        if (!dropping) {
+        if (!dropLogged) {
             LOG.warn("{}: once the cause is fixed and all nodes are in sync, run clockwise audit --repair", reason);
         }
         complete(copy, 0);
-        dropping = true;
+        dropLogged = true;
     }
 }

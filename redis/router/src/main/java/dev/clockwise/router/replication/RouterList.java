@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param outdated the routers of release 1.0, recognized by not reporting reachability
  */
 public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable, List<String> outdated) {
-    /** Connection age by which a router of the current release has sent its first poll. */
+    /** The time after connecting within which a router sends its first poll, unless it runs release 1.0. */
     private static final int FIRST_POLL_SECONDS = 2;
 
     /**
@@ -68,7 +68,7 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                 .collect(Collectors.toMap(ClientName::owner, ClientName::version, Math::max, TreeMap::new));
     }
 
-    /** Returns the routers that report that they reach a server. */
+    /** Returns the routers that have reported being able to reach a server. */
     List<String> routersThatReach(String server) {
         return versions.keySet().stream()
                 .filter(router ->

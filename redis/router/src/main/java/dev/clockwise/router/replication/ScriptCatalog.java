@@ -28,7 +28,7 @@ public final class ScriptCatalog {
      * @param sha the SHA of the wrapped text
      * @param text the wrapped text; empty if only another router has seen the script
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared, so the array component is safe
     public record Wrapped(String clientSha, String sha, byte[] text) {}
 
     /** A SHA that no router has registered. */
@@ -105,8 +105,8 @@ public final class ScriptCatalog {
         if (!miss.logged) {
             miss.logged = true;
             LOG.warn(
-                    "no router knows the text of script {}, so only the keys that it declares are replicated: send it"
-                            + " through a router with SCRIPT LOAD",
+                    "no router has the source of script {}, so only its declared keys are replicated:"
+                            + " send the script through a router with SCRIPT LOAD",
                     clientSha);
         }
         return null;

@@ -24,7 +24,8 @@ final class ServerConditions {
             full.remove(holder.server());
         } else if (full.add(holder.server()) && logged.add(holder.server())) {
             LOG.warn(
-                    "{} is at its maxmemory, so writes that would grow its keys get OOM: delete keys, or raise its maxmemory",
+                    "{} has reached maxmemory, so writes that would grow its keys fail with OOM: delete"
+                            + " keys, or raise its maxmemory",
                     holder);
         }
     }
@@ -46,8 +47,8 @@ final class ServerConditions {
     }
 
     /**
-     * Resets the format information, because an upgraded server rejoins under a new version, and removes servers that
-     * have left.
+     * Called when the topology version changes. Clears the recorded DUMP format mismatches, because a server may have
+     * been upgraded, and removes servers that have left.
      */
     void onNewVersion(Set<String> servers) {
         logged.clear();

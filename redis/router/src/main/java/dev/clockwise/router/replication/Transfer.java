@@ -43,7 +43,10 @@ final class Transfer {
         /** Called when all targets have the key, with the number of in-sync targets and the value's size in bytes. */
         abstract void onCopied(int inSyncReplicas, int size);
 
-        /** Called when a server has failed. Other targets may still have received the key. */
+        /**
+         * Called if the key was not copied to every target, for example because a server failed or the key did not fit
+         * in the batch. Some targets may still have received the key.
+         */
         abstract void onFailed(Throwable cause);
 
         private void onWriteDone(@Nullable Throwable failure) {
@@ -70,8 +73,8 @@ final class Transfer {
     private static final class TargetBatch {
 
         final List<Item> items = new ArrayList<>();
-        final List<byte[]> strings = new ArrayList<>();
-        final List<byte[]> others = new ArrayList<>();
+        final List<byte[]> stringArguments = new ArrayList<>();
+        final List<byte[]> otherArguments = new ArrayList<>();
     }
 
     private final Membership membership;
@@ -102,10 +105,11 @@ final class Transfer {
     }
 
     /** Reads distinct keys from the source and writes them to their targets. */
-    void run(NodeClient sourceClient, List<? extends Item> all) {
-        for (int start = 0; start < all.size(); start += ReplicationScript.MAX_BATCH_KEYS) {
+    void run(NodeClient sourceClient, List<? extends Item> items) {
+        for (int start = 0; start < items.size(); start += ReplicationScript.MAX_BATCH_KEYS) {
             readFromSource(
-                    sourceClient, all.subList(start, Math.min(all.size(), start + ReplicationScript.MAX_BATCH_KEYS)));
+                    sourceClient,
+                    items.subList(start, Math.min(items.size(), start + ReplicationScript.MAX_BATCH_KEYS)));
         }
     }
 
@@ -137,13 +141,13 @@ final class Transfer {
     }
 
     /** Describes a failed read. A TOOLARGE reply is always caused by the batch's first key. */
-    private RuntimeException describeReadFailure(Throwable error, byte[] first) {
+    private RuntimeException describeReadFailure(Throwable error, byte[] firstKey) {
         ReplicationException failed = ReplicationException.of(error);
         return failed.text().startsWith("TOOLARGE ")
                 ? new ReplicationException(
                         failed.kind(),
-                        "key " + Formatting.key(first, 0, first.length) + " at " + source
-                                + " is too large to be copied: shrink it there, or raise -Xmx")
+                        "key " + Formatting.key(firstKey, 0, firstKey.length) + " on " + source
+                                + " is too large to be copied: shrink the key on that node, or raise -Xmx")
                 : ReplicationException.withHolder(source, error);
     }
 
@@ -176,15 +180,15 @@ final class Transfer {
         byte[] bytes;
         if (value instanceof Value.Values parts) {
             bytes = ((Value.Text) parts.values().get(2)).bytes();
-            batch.others.add(item.key);
-            batch.others.add(((Value.Text) parts.values().get(0)).bytes());
-            batch.others.add(
+            batch.otherArguments.add(item.key);
+            batch.otherArguments.add(((Value.Text) parts.values().get(0)).bytes());
+            batch.otherArguments.add(
                     RespConversions.toArgument(((Value.Number) parts.values().get(1)).number()));
-            batch.others.add(bytes);
+            batch.otherArguments.add(bytes);
         } else {
             bytes = ((Value.Text) value).bytes();
-            batch.strings.add(item.key);
-            batch.strings.add(bytes);
+            batch.stringArguments.add(item.key);
+            batch.stringArguments.add(bytes);
         }
         batch.items.add(item);
         item.bytes = bytes.length;
@@ -192,12 +196,12 @@ final class Transfer {
     }
 
     private void send(Holder target, long sequence, TargetBatch batch) {
-        List<byte[]> arguments = new ArrayList<>(3 + batch.strings.size() + batch.others.size());
+        List<byte[]> arguments = new ArrayList<>(3 + batch.stringArguments.size() + batch.otherArguments.size());
         arguments.add(RespConversions.toArgument(source.member().incarnation()));
         arguments.add(RespConversions.toArgument(sequence));
-        arguments.add(RespConversions.toArgument(batch.strings.size() / 2));
-        arguments.addAll(batch.strings);
-        arguments.addAll(batch.others);
+        arguments.add(RespConversions.toArgument(batch.stringArguments.size() / 2));
+        arguments.addAll(batch.stringArguments);
+        arguments.addAll(batch.otherArguments);
         List<Item> items = batch.items;
         CompletableFuture<?> unused = ReplicationScript.call(
                         clients.apply(target), "put", membership, target, arguments)
@@ -220,12 +224,14 @@ final class Transfer {
         return byElements
                 ? new ReplicationException(
                         ReplicationException.Kind.REFUSED,
-                        "it cannot store key "
+                        "the server cannot restore key "
                                 + ReplicationException.of(error)
                                         .text()
                                         .substring("FORMAT".length())
-                                        .strip() + " of " + source + ", whose type or features cannot be copied by"
-                                + " elements: run the same server version on both")
-                : new ReplicationException(ReplicationException.Kind.RETRY, "it has another DUMP format");
+                                        .strip() + " from " + source
+                                + ", and this kind of value cannot be copied element by element: run the same"
+                                + " server version on both nodes")
+                : new ReplicationException(
+                        ReplicationException.Kind.RETRY, "the server cannot read the source's DUMP format");
     }
 }

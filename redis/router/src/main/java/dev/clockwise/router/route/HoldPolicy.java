@@ -4,9 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.RoutingTable;
 
 /**
- * The key policy for resharding. During the cutover, all commands on moving keys wait. This includes reads, because
- * another router may already be using the new topology. While a big key is being copied, only its writes wait.
- * Thread-safe.
+ * The key policy that holds (briefly pauses) commands during resharding. During the cutover, all commands on moving
+ * keys wait. This includes reads, because another router may already be using the new topology. While a big key is
+ * being copied, only its writes wait. Thread-safe.
  */
 public final class HoldPolicy implements KeyPolicy {
     static final String OVERDUE_ERROR =

@@ -88,7 +88,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         }
         if (table.moves(key)) {
             // The fallback may be the move's target, where a rerouted write would corrupt the copy.
-            return refused(owner, "is down, and a key that moves is not rerouted: nothing was sent");
+            return refused(owner, "is down, and a key that is being moved is not rerouted: nothing was sent");
         }
         ReroutedWrites earlier = writesByOwner.get(owner.id());
         if (earlier != null && earlier.isRerouteBlocked()) {
@@ -133,7 +133,8 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
                             && NodeClient.CommandFailure.of(error).isErrorReply()
                             && !warned.getAndSet(true)) {
                         LOG.warn(
-                                "keys on fallback node {} do not expire ({}): allow EVAL and PEXPIRE there",
+                                "cannot set a TTL for rerouted keys on fallback node {} ({}): allow EVAL"
+                                        + " and PEXPIRE on that node",
                                 fallback.node().quotedId(),
                                 NodeClient.CommandFailure.of(error).error());
                     }
@@ -196,7 +197,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         FleetLoop controlLoop = fleet.controlLoop();
         List<Node> fallbacks = table.active().stream()
                 .filter(candidate ->
-                        !table.isOut(candidate) && others.stream().anyMatch(other -> other.hasWritten(candidate)))
+                        !table.isOut(candidate) && others.stream().anyMatch(other -> other.hasWrittenTo(candidate)))
                 .toList();
         return awaitInFlight(fleet, fallbacks)
                 .thenComposeAsync(
@@ -229,7 +230,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         RoutingTable table = fleet.table();
         FleetLoop controlLoop = fleet.controlLoop();
         List<Node> fallbacks = table.active().stream()
-                .filter(candidate -> writes.hasWritten(candidate) && !table.isOut(candidate))
+                .filter(candidate -> writes.hasWrittenTo(candidate) && !table.isOut(candidate))
                 .toList();
         return awaitInFlight(fleet, fallbacks)
                 .thenComposeAsync(done -> deleteOnFallbacks(fleet, writes, fallbacks), controlLoop.eventLoop())
@@ -242,7 +243,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     }
 
     /**
-     * Deletes rerouted keys on the given fallback nodes, and then deletes or defers the keys on all other fallback
+     * Deletes rerouted keys on the given fallback nodes, and then runs or defers the deletes on all other fallback
      * nodes.
      */
     private CompletableFuture<Void> deleteOnFallbacks(Fleet fleet, ReroutedWrites writes, List<Node> fallbacks) {
@@ -263,12 +264,12 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         List<CompletableFuture<Void>> deletes = new ArrayList<>();
         for (Node candidate : current.active()) {
             if (current.isOut(candidate)) {
-                for (byte[] key : writes.writtenAt(candidate)) {
+                for (byte[] key : writes.keysWrittenTo(candidate)) {
                     deferredDeletes
                             .computeIfAbsent(candidate.id(), id -> new ReroutedWrites(candidate, fallbackTtl, clock))
                             .recordDeferred(candidate, key);
                 }
-            } else if (writes.hasWritten(candidate) && !cleaned.contains(candidate)) {
+            } else if (writes.hasWrittenTo(candidate) && !cleaned.contains(candidate)) {
                 deletes.add(writes.deleteOnFallback(controlLoop, candidate));
             }
         }

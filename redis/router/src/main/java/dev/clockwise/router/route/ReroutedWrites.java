@@ -125,7 +125,7 @@ final class ReroutedWrites {
     /** Merges the keys that two instances recorded for a fallback, and returns the instance that holds the result. */
     ReroutedWrites merge(ReroutedWrites other, Node fallback) {
         ReroutedWrites merged = hasOverflowed() ? this : other;
-        (merged == this ? other : this).writtenAt(fallback).forEach(key -> merged.recordDeferred(fallback, key));
+        (merged == this ? other : this).keysWrittenTo(fallback).forEach(key -> merged.recordDeferred(fallback, key));
         return merged;
     }
 
@@ -146,20 +146,20 @@ final class ReroutedWrites {
         return cleared && !isRerouteBlocked();
     }
 
-    synchronized boolean hasWritten(Node fallback) {
+    synchronized boolean hasWrittenTo(Node fallback) {
         return keys.containsKey(fallback.id());
     }
 
     /** Returns the tracked keys of a fallback. */
-    List<byte[]> writtenAt(Node fallback) {
-        return written(Set.of(fallback.id()));
+    List<byte[]> keysWrittenTo(Node fallback) {
+        return trackedKeys(Set.of(fallback.id()));
     }
 
     /** Deletes the keys that were written to a fallback. */
     CompletableFuture<Void> deleteOnFallback(FleetLoop loop, Node fallback) {
         return loop.table().isSwitching()
                 ? cutoverInProgress()
-                : delete(loop.connectionTo(fallback), written(Set.of(fallback.id())));
+                : delete(loop.connectionTo(fallback), trackedKeys(Set.of(fallback.id())));
     }
 
     /**
@@ -176,7 +176,7 @@ final class ReroutedWrites {
      */
     void deleteMoved(FleetLoop loop, MovingKeys moved) {
         Map<Node, List<byte[]>> byOwner = new LinkedHashMap<>();
-        for (byte[] key : written(allFallbackIds())) {
+        for (byte[] key : trackedKeys(allFallbackIds())) {
             if (moved.moves(key) && !moved.to(key).isNone()) {
                 byOwner.computeIfAbsent(moved.to(key), absent -> new ArrayList<>())
                         .add(key);
@@ -188,8 +188,8 @@ final class ReroutedWrites {
         boolean hasUntrackedKeys = hasOverflowed();
         CompletableFuture<?> unused = Futures.allOf(deleted).whenComplete((done, error) -> {
             if (hasUntrackedKeys || error != null) {
-                LOG.warn("keys moved while fallback nodes served them, and not all could be deleted: their new"
-                        + " owners may serve stale values; flush those nodes");
+                LOG.warn("some keys that were rerouted to fallback nodes have since been moved and could not be"
+                        + " deleted, so their new owners may serve stale values: flush the new owners");
             }
         });
     }
@@ -208,8 +208,9 @@ final class ReroutedWrites {
         }
         NodeConnection connection = loop.connectionTo(returning);
         boolean flush = hasOverflowed();
-        CompletableFuture<?> deleted =
-                flush ? NodeClient.over(connection).execute(FLUSHALL) : delete(connection, written(allFallbackIds()));
+        CompletableFuture<?> deleted = flush
+                ? NodeClient.over(connection).execute(FLUSHALL)
+                : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));
     }
 
@@ -222,7 +223,7 @@ final class ReroutedWrites {
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps its entire backing array
-    private synchronized List<byte[]> written(Set<String> fallbackIds) {
+    private synchronized List<byte[]> trackedKeys(Set<String> fallbackIds) {
         List<byte[]> written = new ArrayList<>();
         fallbackIds.forEach(id -> keys.getOrDefault(id, Set.of()).forEach(key -> written.add(key.array())));
         return written;

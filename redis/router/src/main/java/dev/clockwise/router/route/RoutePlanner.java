@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 public class RoutePlanner {
     /** The error for a key that has no owner. */
     public static final String NO_OWNER_ERROR =
-            "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
+            "NODEDOWN no node has a weight above 0, so no key has an owner: set a positive weight for at"
+                    + " least one node";
 
     private final FleetLoop loop;
     private final RoutingTable table;
@@ -165,13 +166,16 @@ public class RoutePlanner {
         return table.has(Endpoint.of(node));
     }
 
-    /** Returns whether any node can execute a command although it names a channel. */
+    /**
+     * Returns whether the command is a PUBLISH that any node can execute, because messages are broadcast to all nodes.
+     */
     public final boolean runsOnAnyNode(CommandSpec spec) {
         return broadcastsMessages() && spec.name().equals("publish");
     }
 
     /**
-     * Rejects a command that may not share a transaction with {@code firstKey}, even if its keys are on the same node.
+     * Rejects a command that cannot share a transaction with {@code firstKey}, even if its keys are on the same node.
+     * This implementation accepts every command.
      */
     public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
 
@@ -360,7 +364,7 @@ public class RoutePlanner {
         return node;
     }
 
-    /** Rejects a request whose keys may not be used in one command. */
+    /** Rejects a request whose keys cannot be combined in one command. */
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
         if (routes.size() > 1
                 && !(areOnSameNode(routes)

@@ -44,24 +44,24 @@ final class SentinelGroup implements PrimaryTracker {
      * Number of consecutive polls in which a majority must report another primary with an old epoch before the router
      * assumes that the Sentinels were reconfigured.
      */
-    private static final int RESET_ROUNDS = 5;
+    private static final int POLLS_BEFORE_RESET = 5;
 
     /**
      * Number of consecutive polls before a disagreement is reported. After a failover, the Sentinels need about two
      * seconds to agree.
      */
-    private static final int DISAGREEMENT_ROUNDS = 4;
+    private static final int POLLS_BEFORE_DISAGREEMENT = 4;
 
     private final SentinelAddress address;
     private final EventLoop loop;
     private final List<SentinelLink> links;
     private final Map<FailoverListener, EventLoop> listeners = new LinkedHashMap<>();
 
-    /** The reason for each Sentinel whose last query has failed. */
+    /** The error of each Sentinel whose last query failed. */
     private final Map<SentinelLink, String> unreachable = new ConcurrentHashMap<>();
 
     private volatile @Nullable String disagreement;
-    private int disagreementRounds;
+    private int disagreementPolls;
 
     /** The latest answer that the router follows. */
     private @Nullable SentinelAnswer followed;
@@ -72,7 +72,7 @@ final class SentinelGroup implements PrimaryTracker {
     private long latestPauseId;
 
     private long queriedAtNanos;
-    private int outvotedRounds;
+    private int outvotedPolls;
     private int maxSentinels;
     private boolean warned;
 
@@ -160,8 +160,8 @@ final class SentinelGroup implements PrimaryTracker {
             } else {
                 found.completeExceptionally(new IllegalStateException(
                         received.isEmpty()
-                                ? "no Sentinel names its primary; " + describeFailures(answers)
-                                : "its Sentinels disagree, without a majority: " + disagreement));
+                                ? "no Sentinel reported a primary; " + describeFailures(answers)
+                                : "the Sentinels disagree, without a majority: " + disagreement));
             }
         };
         for (CompletableFuture<SentinelAnswer> answer : answers) {
@@ -249,7 +249,7 @@ final class SentinelGroup implements PrimaryTracker {
 
     private void onSentinelReply(SentinelLink link) {
         if (unreachable.remove(link) != null && unreachable.isEmpty()) {
-            LOG.info("all Sentinels of {} answer again", address.name());
+            LOG.info("all Sentinels of {} are responding again", address.name());
         }
         if (link.sentinelCount() > maxSentinels) {
             maxSentinels = link.sentinelCount();
@@ -280,11 +280,11 @@ final class SentinelGroup implements PrimaryTracker {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, error) -> {
                     List<SentinelAnswer> received = received(answers);
-                    recordDisagreement(received, DISAGREEMENT_ROUNDS);
+                    recordDisagreement(received, POLLS_BEFORE_DISAGREEMENT);
                     Optional<SentinelAnswer> majorityChoice =
                             majority(received).filter(best -> followed != null && !isFollowed(best, received));
-                    outvotedRounds = majorityChoice.isPresent() ? outvotedRounds + 1 : 0;
-                    if (outvotedRounds >= RESET_ROUNDS) {
+                    outvotedPolls = majorityChoice.isPresent() ? outvotedPolls + 1 : 0;
+                    if (outvotedPolls >= POLLS_BEFORE_RESET) {
                         follow(majorityChoice.orElseThrow());
                     }
                 });
@@ -302,15 +302,15 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     /**
-     * Reports a disagreement once the Sentinels have differed from each other, or from the router, for
-     * {@code minRounds} polls.
+     * Reports a disagreement once the Sentinels have differed from each other, or from the router, for {@code minPolls}
+     * polls.
      */
-    private void recordDisagreement(List<SentinelAnswer> answers, int minRounds) {
+    private void recordDisagreement(List<SentinelAnswer> answers, int minPolls) {
         if (answers.stream()
                 .allMatch(answer -> answer.namesSamePrimary(followed == null ? answers.get(0) : followed))) {
-            disagreementRounds = 0;
+            disagreementPolls = 0;
             disagreement = null;
-        } else if (++disagreementRounds >= minRounds) {
+        } else if (++disagreementPolls >= minPolls) {
             String text = answers.stream().map(SentinelAnswer::toString).collect(Collectors.joining(", "));
             if (!text.equals(disagreement)) {
                 LOG.warn(
@@ -340,7 +340,9 @@ final class SentinelGroup implements PrimaryTracker {
         } else if (channel.equals(SUBSCRIBE_REJECTED_EVENT) && !warned) {
             warned = true;
             LOG.warn(
-                    "Sentinel {} sends no events, so a planned failover can lose writes: allow PSUBSCRIBE there", text);
+                    "cannot subscribe to the events of Sentinel {}, so a planned failover can lose"
+                            + " writes: allow PSUBSCRIBE on that Sentinel",
+                    text);
         }
     }
 

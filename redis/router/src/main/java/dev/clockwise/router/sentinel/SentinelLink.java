@@ -28,18 +28,18 @@ final class SentinelLink implements PushListener {
     private final NodeAddress address;
     private final String name;
     private final Dialer dialer;
-    private final BiConsumer<String, String> events;
+    private final BiConsumer<String, String> onEvent;
     private @Nullable NodeConnection connection;
     private int sentinelCount;
     private CompletableFuture<SentinelAnswer> lastQuery =
-            CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
+            CompletableFuture.failedFuture(new IllegalStateException("not queried yet"));
 
-    /** Creates a link. {@code events} receives the channel and payload of each event. */
-    SentinelLink(NodeAddress address, String name, Dialer dialer, BiConsumer<String, String> events) {
+    /** Creates a link. {@code onEvent} receives the channel and payload of each event. */
+    SentinelLink(NodeAddress address, String name, Dialer dialer, BiConsumer<String, String> onEvent) {
         this.address = address;
         this.name = name;
         this.dialer = dialer;
-        this.events = events;
+        this.onEvent = onEvent;
     }
 
     /** Queries the Sentinel, or returns the query that is already in flight. */
@@ -81,7 +81,7 @@ final class SentinelLink implements PushListener {
                     .exceptionally(throwable -> {
                         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
                         if (failed.isErrorReply()) {
-                            events.accept(
+                            onEvent.accept(
                                     SentinelGroup.SUBSCRIBE_REJECTED_EVENT,
                                     address + " (" + Failure.sanitize(failed.error()) + ")");
                         }
@@ -135,10 +135,11 @@ final class SentinelLink implements PushListener {
     String describeFailure(Throwable throwable) {
         String error = NodeClient.CommandFailure.of(throwable).error();
         if (isAuthError(error)) {
-            return address + " refuses the login: add ?sentinel-password=PASSWORD to the address, or correct it";
+            return "authentication with " + address
+                    + " failed: add ?sentinel-password=PASSWORD to the address, or correct the password";
         }
         if (error.contains("No such master")) {
-            return address + " watches no primary named " + name + ": see SENTINEL MASTERS";
+            return address + " does not monitor a primary named " + name + ": see SENTINEL MASTERS";
         }
         if (error.startsWith("ERR unknown command")) {
             return address + " is not a Sentinel";
@@ -158,7 +159,7 @@ final class SentinelLink implements PushListener {
         }
         message.release();
         if (elements.get(0).equals("pmessage")) {
-            events.accept(elements.get(2), elements.get(3));
+            onEvent.accept(elements.get(2), elements.get(3));
         }
         return false;
     }

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The problems of one node's Sentinels, each as a line of text.
+ * The health of the Sentinels that monitor one node.
  *
- * @param unreachable the error of each unreachable Sentinel
- * @param disagreement the primary that each Sentinel reports; null if they agree
+ * @param unreachable a one-line error for each unreachable Sentinel
+ * @param disagreement a line that lists the primary that each Sentinel reports; null if they agree
  */
 public record SentinelStatus(
         List<String> unreachable, @Nullable String disagreement) {

@@ -38,7 +38,10 @@ public final class Sentinels {
         return groups.computeIfAbsent(address, absent -> new SentinelGroup(address, loop, dialer));
     }
 
-    /** Returns the problems of a node's Sentinels. */
+    /**
+     * Returns which of a node's Sentinels are unreachable, and whether they disagree about the primary. A node without
+     * Sentinels is reported as healthy.
+     */
     public SentinelStatus status(Node node) {
         SentinelAddress address = NodeAddress.of(node).sentinelAddress();
         SentinelGroup group = address == null ? null : groups.get(address);

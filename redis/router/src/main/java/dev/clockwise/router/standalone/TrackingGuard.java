@@ -52,8 +52,8 @@ public final class TrackingGuard implements TableWatcher {
     }
 
     /**
-     * Returns the output buffer limit: a quarter of the free memory, but at least 1% of {@code maxmemory}, up to a
-     * fixed maximum.
+     * Returns the output buffer limit: a quarter of the free memory, but at least 1% of {@code maxmemory} and at most
+     * {@link #MAX_LIMIT_BYTES}.
      */
     private static long outputLimitBytes(InfoReply memory) {
         long max = memory.number("maxmemory");

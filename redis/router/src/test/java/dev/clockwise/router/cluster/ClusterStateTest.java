@@ -126,9 +126,9 @@ class ClusterStateTest {
         "cluster://:secret@a/1, invalid cluster URI",
         "cluster://secret@a, the login has no password",
         "cluster://:secret@a:70000, a port must be",
-        "cluster://:secret@a?wait=601s, wait must be a time from 0s to 600s",
+        "cluster://:secret@a?wait=601s, the \"wait\" option must be a duration from 0s to 600s",
         "cluster://a?verify=seed, needs TLS",
-        "cluster://a?tls=true&verify=none, verify must be seed",
+        "cluster://a?tls=true&verify=none, the \"verify\" option must be \"seed\"",
         "cluster://10.0.0.1?verify=seed&wait=1s&tls=true, needs a DNS name",
         "cluster://a?password=secret, option 1 is unknown"
     })

@@ -116,7 +116,7 @@ class DemotedPrimaryTest {
 
             old.signal("STOP");
 
-            assertThat(first.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("it has stopped answering");
+            assertThat(first.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("the server stopped responding");
             assertThat(second.read()).asString().startsWith("-OUTCOMEUNKNOWN");
         }
     }

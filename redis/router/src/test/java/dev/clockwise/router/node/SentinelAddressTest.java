@@ -35,9 +35,9 @@ class SentinelAddressTest {
 
     @ParameterizedTest
     @CsvSource({
-        "redis-sentinel://:secret@s1, write redis-sentinel://HOST:PORT",
-        "redis-sentinel://:secret@s1/shop/0, write redis-sentinel://HOST:PORT",
-        "redis-sentinel://s1/shop?password=secret, its only options are",
+        "redis-sentinel://:secret@s1, use the form redis-sentinel://HOST:PORT",
+        "redis-sentinel://:secret@s1/shop/0, use the form redis-sentinel://HOST:PORT",
+        "redis-sentinel://s1/shop?password=secret, the only options are",
         "redis-sentinel://s1/shop?sentinel-user=secret, add sentinel-password",
         "redis-sentinel://:secret@s1:0/shop, the address of node"
     })

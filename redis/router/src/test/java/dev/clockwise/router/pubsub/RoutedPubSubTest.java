@@ -171,8 +171,8 @@ class RoutedPubSubTest {
         assertThat(next(client)).isEqualTo(array("message", a, "hello"));
         publisher.call("MULTI");
         assertThat(publisher.call("SUBSCRIBE " + a))
-                .isEqualTo("-ERR command 'subscribe' is refused in a transaction: to the nodes of its channels, and a"
-                        + " transaction has one node\r\n");
+                .isEqualTo("-ERR command 'subscribe' is not allowed in a transaction, which runs on a single node"
+                        + " (routing of this command: to the nodes of its channels)\r\n");
         assertThat(publisher.call("EXEC")).startsWith("-EXECABORT");
     }
 

@@ -163,8 +163,8 @@ class ReplicatedCommandsTest {
         String part = "x".repeat(60_000);
         try (TestClient client = fleet.router.talk()) {
             assertThat(client.call("SET huge " + part + part))
-                    .startsWith(
-                            "-KEYTOOLARGE a value for key huge has 120000 bytes, and a replicated key may have 100000");
+                    .startsWith("-KEYTOOLARGE a value for key huge has 120000 bytes, but the limit for a"
+                            + " replicated key is 100000");
             client.call("APPEND growing " + part);
             assertThat(client.call("APPEND growing " + part)).isEqualTo(":120000\r\n");
             assertThat(atHolders("growing", "STRLEN growing")).isEqualTo(":120000\r\n");

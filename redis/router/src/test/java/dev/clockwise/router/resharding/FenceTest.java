@@ -215,7 +215,7 @@ class FenceTest {
     @Test
     void aRestoredStoreLowersNoFenceEvenAfterARestart() throws Exception {
         put(direct, Fence.encode(10, "earlier"));
-        assertThat(setOnce(new SteeredSource(at(3)))).contains("the source has version 3 only");
+        assertThat(setOnce(new SteeredSource(at(3)))).contains("the topology store only has version 3");
         assertThat(fence()).isEqualTo(10);
     }
 
@@ -309,7 +309,7 @@ class FenceTest {
             direct.call("CLIENT KILL TYPE normal"); // as a mover does before its switch
             direct.call("DEL k");
             restored.complete(at(3));
-            await().untilAsserted(() -> assertThat(set(router)).contains("version 5 or more", "DEL " + Fence.KEY));
+            await().untilAsserted(() -> assertThat(set(router)).contains("version 5 or higher", "DEL " + Fence.KEY));
             assertThat(fence()).isEqualTo(5);
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
             direct.call("DEL " + Fence.KEY);

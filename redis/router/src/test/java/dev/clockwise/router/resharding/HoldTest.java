@@ -284,7 +284,7 @@ class HoldTest extends OnTwoServers {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
         first.call("SET " + moves + " old");
 
-        assertThat(talk.call("SET " + moves + " newer")).contains("a key that moves is not rerouted");
+        assertThat(talk.call("SET " + moves + " newer")).contains("a key that is being moved is not rerouted");
         switchOver();
         eventually(() -> assertThat(talk.call("GET " + moves)).isEqualTo(NULL));
     }

@@ -178,7 +178,7 @@ class SentinelFailoverTest {
             String good = String.valueOf(group.node("a").address());
             assertThat(error(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
             assertThat(error(good.replace("/shop", "/shed")))
-                    .contains("watches no primary named shed")
+                    .contains("does not monitor a primary named shed")
                     .doesNotContain("cret");
         }
     }

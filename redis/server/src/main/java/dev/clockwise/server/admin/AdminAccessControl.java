@@ -26,14 +26,15 @@ final class AdminAccessControl {
     /**
      * Returns an error response if the request is not allowed, or null if it is.
      *
-     * @param needsNoToken whether the request is for a static file or a probe
+     * @param isPublicPath whether the request is for a static file or a liveness or readiness probe, which need no
+     *     token
      * @param allowedMethods the HTTP methods that the path supports
      */
     @Nullable
-    AdminResponse check(HttpRequest request, boolean needsNoToken, List<String> allowedMethods) {
+    AdminResponse check(HttpRequest request, boolean isPublicPath, List<String> allowedMethods) {
         HttpHeaders headers = request.headers();
         String method = request.method().name();
-        if (tokenDigest != null && !needsNoToken && !hasValidToken(tokenDigest, headers.get("Authorization"))) {
+        if (tokenDigest != null && !isPublicPath && !hasValidToken(tokenDigest, headers.get("Authorization"))) {
             return AdminResponse.error(
                             401, "a valid admin token is required: send the header Authorization: Bearer TOKEN")
                     .withHeader("WWW-Authenticate", "Bearer");

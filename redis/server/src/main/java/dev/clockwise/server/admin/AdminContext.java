@@ -3,7 +3,10 @@ package dev.clockwise.server.admin;
 import dev.clockwise.server.RedisListener;
 import java.util.List;
 
-/** The fleets that the admin server reports on. There is at least one, and their names are unique. Immutable. */
+/**
+ * The fleets that the admin server reports on. A fleet is the set of Redis nodes behind one listener, called a cluster
+ * in the configuration and the API. There is at least one, and their names are unique. Immutable.
+ */
 public final class AdminContext {
 
     private final String version;

@@ -37,9 +37,9 @@ public record AdminOptions(
         }
         if (!address.getAddress().isLoopbackAddress() && (token == null || tls == null)) {
             String missing = token != null ? "no TLS" : tls != null ? "no token" : "neither";
-            throw new IllegalArgumentException("a non-loopback admin address requires a token and TLS (was "
-                    + address.getAddress().getHostAddress() + " with " + missing
-                    + "): configure both, or bind to 127.0.0.1; nothing was started");
+            throw new IllegalArgumentException("the non-loopback admin address "
+                    + address.getAddress().getHostAddress() + " requires a token and TLS, but has " + missing
+                    + ": configure both, or bind to 127.0.0.1; nothing was started");
         }
         if (token != null && !token.matches("[!-~]{" + MIN_TOKEN_LENGTH + ",}")) {
             throw new IllegalArgumentException("the admin token must have at least " + MIN_TOKEN_LENGTH

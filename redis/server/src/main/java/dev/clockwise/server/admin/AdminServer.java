@@ -51,17 +51,20 @@ public final class AdminServer implements AutoCloseable {
     private static final int MAX_PENDING_UI_REQUESTS = 16;
 
     /** Maximum number of pending requests for the tutorial's Redis server. */
-    private static final int MAX_PENDING_RUNS = 8;
-
-    /** Maximum number of pending what-if plans. Planning can be slow, so it has its own limiter. */
-    private static final int MAX_PENDING_PLANS = 4;
-
-    /** The only path that accepts POST. */
-    private static final String RUN_PATH = "/page/run";
+    private static final int MAX_PENDING_TUTORIAL_RUNS = 8;
 
     /**
-     * Maps each probe to its detailed endpoint. Probes need no token, so they return only a status, never details or
-     * fleet names.
+     * Maximum number of pending requests to preview a node change. Previews can be slow, so they have their own
+     * limiter.
+     */
+    private static final int MAX_PENDING_PLANS = 4;
+
+    /** The path that runs the tutorial's Redis commands. It is the only path that accepts POST. */
+    private static final String TUTORIAL_RUN_PATH = "/page/run";
+
+    /**
+     * Maps the liveness and readiness probe paths to the endpoints whose status they report. Probes need no token, so
+     * they return no details or fleet names.
      */
     private static final Map<String, String> PROBES = Map.of("/livez", "/health", "/readyz", "/ready");
 
@@ -186,8 +189,8 @@ public final class AdminServer implements AutoCloseable {
                         .limit(query -> whatIf.handle(query).withGzip()));
         if (mayStartRedis) {
             endpoints.put(
-                    RUN_PATH,
-                    new RequestLimiter(1, Math.min(MAX_PENDING_RUNS, maxConnections / 4))
+                    TUTORIAL_RUN_PATH,
+                    new RequestLimiter(1, Math.min(MAX_PENDING_TUTORIAL_RUNS, maxConnections / 4))
                             .limit(query ->
                                     LessonEndpoints.run(query, lessonRedis).withGzip()));
         }
@@ -243,7 +246,8 @@ public final class AdminServer implements AutoCloseable {
         String path = Objects.requireNonNullElse(target.getPath(), "");
         AdminResponse file = staticFiles.get(path);
         AdminEndpoint endpoint = endpoints.get(path);
-        List<String> methods = endpoint != null && path.equals(RUN_PATH) ? List.of("POST") : List.of("GET", "HEAD");
+        List<String> methods =
+                endpoint != null && path.equals(TUTORIAL_RUN_PATH) ? List.of("POST") : List.of("GET", "HEAD");
         AdminResponse rejection = accessControl.check(request, file != null || PROBES.containsKey(path), methods);
         if (rejection != null) {
             return rejection;

@@ -75,7 +75,7 @@ record EventLoopSample(int loopIndex, @Nullable List<ConnectionStatus> connectio
         return done && pending != null ? pending.getNow() : null;
     }
 
-    /** Returns, by loop index, whether the loop responded for all fleets. */
+    /** Maps each event loop's index to whether the loop responded in time to the query for every fleet. */
     static SortedMap<Integer, Boolean> responsivenessByLoop(List<List<EventLoopSample>> samplesByFleet) {
         SortedMap<Integer, Boolean> loops = new TreeMap<>();
         samplesByFleet.forEach(samples ->

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExplainEndpoint implements AdminEndpoint {
 
-    private static final String USAGE = "use /explain?key=user:42 (with binary bytes as %ff) or keyBase64=dXNlcjo0Mg==";
+    private static final String USAGE =
+            "use /explain?key=user:42 (percent-encode binary bytes, as in %ff) or keyBase64=dXNlcjo0Mg==";
     private static final int MAX_KEY_BYTES = 64 << 10;
 
     private final AdminContext context;
@@ -84,7 +85,10 @@ final class ExplainEndpoint implements AdminEndpoint {
                                 cluster.fleet().options().replication().quorum(replicaSet.copyCount())));
     }
 
-    /** Returns the id of the node that currently serves reads of the key, or null if it is unreachable. */
+    /**
+     * Returns the id of {@code server}, the node selected for reads of the key, or null if there is no such node or it
+     * is unreachable.
+     */
     private static @Nullable String servedBy(Node server, Map<String, NodeSnapshot> statesById) {
         NodeSnapshot state = server.isNone() ? null : statesById.get(server.id());
         return state == null || !state.isUp() ? null : server.id();

@@ -29,13 +29,16 @@ final class FleetCollector implements AutoCloseable {
         probe = new FleetProbe(cluster);
     }
 
-    /** Samples the counters. Must be called once per second. */
+    /** Samples the traffic counters and closes idle probe connections. Must be called once per second. */
     void tick() {
         nodeHistory.sample(System.nanoTime());
         probe.closeIfIdle();
     }
 
-    /** Queries the nodes for their sizes and clients. The returned future completes when they have responded. */
+    /**
+     * Starts refreshing the nodes' key counts, memory use and client list, if they are out of date. The returned future
+     * completes when those requests have finished.
+     */
     CompletableFuture<?> refresh() {
         RoutingTable table = cluster.fleet().table();
         probe.refresh(table, NodeSnapshot.fromHealthChecks(cluster, table));

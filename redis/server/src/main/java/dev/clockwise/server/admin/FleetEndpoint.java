@@ -105,7 +105,7 @@ final class FleetEndpoint implements AdminEndpoint {
         json.number("nodeCount", fleet.rows().size()).objects("nodes", listed, row -> {
             NodeHistory.TrafficStats traffic = row.traffic();
             ReplicaSnapshot replica = row.snapshot().replica();
-            FleetProbe.NodeUsage size = row.usage();
+            FleetProbe.NodeUsage usage = row.usage();
             json.text("id", row.node().id())
                     .weight("weight", row.node().weight())
                     .text("state", fleet.stateOf(row))
@@ -123,9 +123,9 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("share", row.share())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
                     .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
-                    .numberOrNull("keys", size == null ? null : size.keys())
-                    .numberOrNull("bytes", size == null ? null : size.bytes())
-                    .numberOrNull("limit", size == null || size.maxBytes() == 0 ? null : size.maxBytes())
+                    .numberOrNull("keys", usage == null ? null : usage.keys())
+                    .numberOrNull("bytes", usage == null ? null : usage.bytes())
+                    .numberOrNull("limit", usage == null || usage.maxBytes() == 0 ? null : usage.maxBytes())
                     .array(
                             "history",
                             index[0]++ < MAX_NODES_WITH_HISTORY ? traffic.history() : List.<Long>of(),

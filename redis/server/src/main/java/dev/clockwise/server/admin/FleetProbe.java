@@ -30,7 +30,7 @@ final class FleetProbe implements AutoCloseable {
 
     private static final int MAX_HISTORY_VERSIONS = 12;
     private static final long CLIENT_LIST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
-    private static final long SIZE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long USAGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** A server's key count and memory use. {@code maxBytes} is its {@code maxmemory}, or 0 if unlimited. */
@@ -41,24 +41,24 @@ final class FleetProbe implements AutoCloseable {
      *
      * @param clientListRead whether the client list could be read
      * @param routers the routers connected to the node
-     * @param move the progress of a running mover, if any
+     * @param move the progress reported by a running {@code clockwise move}, if any
      */
     record Peers(boolean clientListRead, List<ConnectedRouters.RouterEntry> routers, Optional<MoveReport> move) {
         static final Peers NONE = new Peers(false, List.of(), Optional.empty());
     }
 
     private final ServedCluster cluster;
-    private final Map<String, NodeUsage> sizes = new ConcurrentHashMap<>();
-    private final Set<String> pendingSizeNodes = ConcurrentHashMap.newKeySet();
+    private final Map<String, NodeUsage> usageByNode = new ConcurrentHashMap<>();
+    private final Set<String> pendingUsageNodes = ConcurrentHashMap.newKeySet();
     private volatile Peers peers = Peers.NONE;
     private volatile List<HistoryEntry> history = List.of();
-    private @Nullable ProbeConnections probes;
-    private CompletableFuture<?> sizeRequests = CompletableFuture.completedFuture(null);
+    private @Nullable ProbeConnections probeConnections;
+    private CompletableFuture<?> usageRequests = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> clientListRequest = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> historyRequest = CompletableFuture.completedFuture(null);
     private long historyVersion = -1;
     private long lastClientListNanos;
-    private long lastSizeNanos;
+    private long lastUsageNanos;
     private boolean closed;
 
     FleetProbe(ServedCluster cluster) {
@@ -71,20 +71,21 @@ final class FleetProbe implements AutoCloseable {
             return;
         }
         long now = System.nanoTime();
-        boolean isFirstRefresh = probes == null;
-        ProbeConnections connections =
-                probes == null ? new ProbeConnections(cluster.fleet().options().nodes()) : probes;
-        probes = connections;
+        boolean isFirstRefresh = probeConnections == null;
+        ProbeConnections connections = probeConnections == null
+                ? new ProbeConnections(cluster.fleet().options().nodes())
+                : probeConnections;
+        probeConnections = connections;
         List<Node> upNodes = nodes.stream()
                 .filter(NodeSnapshot::isUp)
                 .map(NodeSnapshot::node)
                 .toList();
-        if (isFirstRefresh || now - lastSizeNanos > SIZE_INTERVAL_NANOS) {
-            lastSizeNanos = now;
+        if (isFirstRefresh || now - lastUsageNanos > USAGE_INTERVAL_NANOS) {
+            lastUsageNanos = now;
             connections.keepOnly(upNodes);
-            sizes.keySet().retainAll(upNodes.stream().map(Node::id).collect(Collectors.toSet()));
-            sizeRequests = CompletableFuture.allOf(upNodes.stream()
-                    .map(node -> fetchSize(connections, table, node))
+            usageByNode.keySet().retainAll(upNodes.stream().map(Node::id).collect(Collectors.toSet()));
+            usageRequests = CompletableFuture.allOf(upNodes.stream()
+                    .map(node -> fetchUsage(connections, table, node))
                     .toArray(CompletableFuture<?>[]::new));
         }
         if (clientListRequest.isDone() && (isFirstRefresh || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
@@ -108,7 +109,7 @@ final class FleetProbe implements AutoCloseable {
 
     /** Returns a future that completes when the node requests of the last {@link #refresh} have finished or failed. */
     synchronized CompletableFuture<?> pendingRefresh() {
-        return CompletableFuture.allOf(sizeRequests, clientListRequest);
+        return CompletableFuture.allOf(usageRequests, clientListRequest);
     }
 
     private static void runOnNewThread(Runnable task) {
@@ -117,8 +118,8 @@ final class FleetProbe implements AutoCloseable {
         thread.start();
     }
 
-    private CompletableFuture<?> fetchSize(ProbeConnections connections, RoutingTable table, Node node) {
-        if (!pendingSizeNodes.add(node.id())) {
+    private CompletableFuture<?> fetchUsage(ProbeConnections connections, RoutingTable table, Node node) {
+        if (!pendingUsageNodes.add(node.id())) {
             return CompletableFuture.completedFuture(null);
         }
         NodeClient client = connections.clientFor(node);
@@ -131,9 +132,9 @@ final class FleetProbe implements AutoCloseable {
                 .thenCombine(
                         client.info("memory"),
                         (keys, info) -> new NodeUsage(keys, info.number("used_memory"), info.number("maxmemory")))
-                .whenComplete((size, problem) -> {
-                    sizes.compute(node.id(), (id, old) -> size);
-                    pendingSizeNodes.remove(node.id());
+                .whenComplete((usage, problem) -> {
+                    usageByNode.compute(node.id(), (id, old) -> usage);
+                    pendingUsageNodes.remove(node.id());
                 });
     }
 
@@ -150,25 +151,25 @@ final class FleetProbe implements AutoCloseable {
 
     /** Releases the thread and connections if there has been no recent refresh. */
     synchronized void closeIfIdle() {
-        if (System.nanoTime() - lastSizeNanos > IDLE_TIMEOUT_NANOS) {
+        if (System.nanoTime() - lastUsageNanos > IDLE_TIMEOUT_NANOS) {
             release();
         }
     }
 
     private void release() {
-        if (probes != null) {
-            probes.close();
-            probes = null;
+        if (probeConnections != null) {
+            probeConnections.close();
+            probeConnections = null;
             clientListRequest = CompletableFuture.completedFuture(null);
-            pendingSizeNodes.clear();
-            sizes.clear();
+            pendingUsageNodes.clear();
+            usageByNode.clear();
             peers = Peers.NONE;
         }
     }
 
     @Nullable
     NodeUsage usageOf(Node node) {
-        return sizes.get(node.id());
+        return usageByNode.get(node.id());
     }
 
     Peers peers() {

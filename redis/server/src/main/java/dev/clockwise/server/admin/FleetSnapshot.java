@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a fleet at one point in time, for the web UI and {@code /status}.
  *
- * @param flows the key movement of the move in progress; null if there is none or it has cut over
- * @param peers the routers and mover found in one node's client list
+ * @param flows the shares of keys that the current move (resharding) transfers between nodes; null if there is no move
+ *     or it has cut over
+ * @param peers the routers and the mover (the process that runs a move) found in one node's client list
  */
 record FleetSnapshot(
         ServedCluster cluster,
@@ -32,8 +33,8 @@ record FleetSnapshot(
     private static final double BUSY_LOAD_RATIO = 1.5;
 
     /**
-     * Fraction of failed commands at or above which a node is reported. Applications normally cause a few errors
-     * themselves.
+     * Fraction of failed commands at which a node's error rate counts as high. Lower rates are ignored, because
+     * applications normally cause a few errors themselves.
      */
     private static final double ERROR_RATE_THRESHOLD = 0.1;
 

@@ -107,9 +107,9 @@ record Headline(
                 ? Formatting.percent(flows.moved()) + " of keys are moving."
                 : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
         String text = fleet.table().isCluster()
-                ? "The cluster serves each slot while it moves."
+                ? "Slots stay available while they are migrated."
                 : fleet.table().isMoving()
-                        ? "The old owners serve until cutover."
+                        ? "Old owners serve the keys until cutover."
                         : step.equals("remove")
                                 ? "All keys are served by their owners. Leftover copies are being deleted."
                                 : "All keys are served.";
@@ -118,7 +118,7 @@ record Headline(
                 "move",
                 title,
                 fleet.lacksMover()
-                        ? text + " No mover is reporting progress. If it has died, rerun or cancel the move."
+                        ? text + " No progress is reported. If the mover died, rerun or cancel the move."
                         : text,
                 null,
                 fleet.lacksMover() ? commandLine(fleet.cluster(), "move") + " --cancel" : ""));
@@ -135,8 +135,8 @@ record Headline(
                         describeNodes(suspects, "failed a health check.", "failed a health check."),
                         describeCause(first)
                                 + (first.isDown()
-                                        ? "It is accepting connections again."
-                                        : "It is marked down after "
+                                        ? "The node accepts connections again."
+                                        : "Nodes are marked down after "
                                                 + fleet.cluster()
                                                         .fleet()
                                                         .options()
@@ -171,13 +171,12 @@ record Headline(
                 .map(key -> new Headline(
                         Level.WARNING,
                         "hot",
-                        "A hot key is " + Formatting.percent(key.load().shareOfNodeLoad()) + " of "
+                        "A hot key causes " + Formatting.percent(key.load().shareOfNodeLoad()) + " of "
                                 + Formatting.truncate(
                                         Formatting.escape(key.load().node()), MAX_ID_LENGTH) + "’s load.",
                         key.load().remedy() == KeyLoad.Remedy.NEAR_CACHE
-                                ? "Weights cannot spread a single key. It is mostly read, so the near"
-                                        + " cache would help."
-                                : "Weights cannot spread a single key. Split it into several keys in your"
+                                ? "Changing weights will not help. The key is mostly read: use the near cache."
+                                : "Changing weights will not help. Split the key into several keys in your"
                                         + " application.",
                         Instant.now().minus(Objects.requireNonNull(key.load().hotDuration())),
                         ""));

@@ -36,7 +36,10 @@ final class HealthHeadlines {
         this.worst = problems.get(0);
     }
 
-    /** Returns one headline for each cause. The first one states the share of all keys that fail. */
+    /**
+     * Returns one headline for each cause. If any keys are unavailable, the first headline also states their share of
+     * the key space.
+     */
     static List<Headline> of(FleetSnapshot fleet) {
         Set<String> faulty = fleet.health().problems().stream()
                 .filter(HealthProblem::isNodeFault)
@@ -59,37 +62,37 @@ final class HealthHeadlines {
                 headline(
                         "flushed",
                         describeNodes("has lost its data.", "have lost their data."),
-                        "It was flushed or restarted. "
+                        "The server was flushed or restarted. "
                                 + remedyUnlessBlocked("The routers will resync it from its replicas."),
                         commandLine("topology show"));
             case NODE_REFUSES ->
                 headline(
                         "refusing",
                         describeNodes("is rejecting commands.", "are rejecting commands."),
-                        describeCause() + refusalRemedy(),
+                        describeCause() + rejectionRemedy(),
                         "");
             case NO_OWNER -> headline("empty", "No node owns any key.", "Give a node a weight above 0.", "");
             case NO_IN_SYNC_COPY ->
                 headline(
                         "down",
-                        "No copy is available.",
-                        "These keys have no in-sync copy. Restart their servers. If the data is lost,"
-                                + " run recover.",
+                        "No in-sync copy is available.",
+                        "Restart the servers that store the affected keys. If their data is lost, run"
+                                + " clockwise recover.",
                         commandLine("recover"));
             case WRITE_QUORUM ->
                 headline(
                         "out-of-sync",
                         "Too few copies are in sync.",
-                        "A write needs minInSync copies in sync. "
+                        "Writes need at least \"minInSync\" in-sync copies. "
                                 + remedyUnlessBlocked(
-                                        "Start the nodes and wait for the resync, or lower that setting."),
+                                        "Start the stopped nodes and wait for the resync, or lower \"minInSync\"."),
                         commandLine("topology show"));
             case REPLICA_OUT_OF_SYNC -> outOfSync();
             case MOVE_STUCK ->
                 headline(
                         "stuck",
                         "A move is stuck at cutover.",
-                        "Restore this router's access to the store, or cancel the move.",
+                        "Restore this router's access to the topology store, or cancel the move.",
                         commandLine("move") + " --cancel");
             case STALE_TOPOLOGY -> staleTopology();
             case UNCOVERED_SLOTS ->
@@ -97,7 +100,8 @@ final class HealthHeadlines {
                         "uncovered",
                         "Some slots have no owner.",
                         describeCause()
-                                + "Send CLUSTER FAILOVER FORCE to a replica of the lost owner. Without one, run redis-cli --cluster fix.",
+                                + "Send CLUSTER FAILOVER FORCE to a replica of the failed primary. If there is no"
+                                + " replica, run redis-cli --cluster fix.",
                         commandLine("check"));
             case CLUSTER_DOWN ->
                 headline(
@@ -110,20 +114,22 @@ final class HealthHeadlines {
                 headline(
                         "seed",
                         describeNodes("belongs to another cluster.", "belong to another cluster."),
-                        "A router that starts during an outage could serve that cluster. Remove the seed from cluster://.",
+                        "A router that starts during an outage could serve the wrong cluster. Remove the"
+                                + " seed node from the cluster:// address.",
                         "");
             case SENTINEL_UNREACHABLE ->
                 headline(
                         "sentinel",
                         describeNodes("has an unreachable Sentinel.", "have unreachable Sentinels."),
                         describeCause()
-                                + "A failover can lose writes, or fail. Start the Sentinel, or correct the node's address.",
+                                + "A failover might fail or lose writes. Start the Sentinel, or correct the node's address.",
                         "");
             case SENTINEL_DISAGREEMENT ->
                 headline(
                         "sentinel",
                         describeNodes("has Sentinels that disagree.", "have Sentinels that disagree."),
-                        describeCause() + "Correct the wrong one with SENTINEL REMOVE and SENTINEL MONITOR.",
+                        describeCause()
+                                + "Reconfigure the incorrect Sentinel with SENTINEL REMOVE and SENTINEL MONITOR.",
                         "");
         };
     }
@@ -131,7 +137,7 @@ final class HealthHeadlines {
     private Headline nodeDown() {
         String title = describeNodes("is down.", "are down.");
         String newAddress = Formatting.shellQuote(worst.node().id() + "=redis://HOST:PORT");
-        // No plan can be applied during a move.
+        // A plan cannot be applied during a move, so suggest canceling the move instead.
         String replacement = fleet.table().isMoving()
                 ? commandLine("move") + " --cancel"
                 : commandLine("plan") + " --address " + newAddress + " --apply";
@@ -143,19 +149,19 @@ final class HealthHeadlines {
                     "down",
                     title + (served ? " Replicas are serving." : ""),
                     describeCause()
-                            + (served ? "Replicas cover its " + share + " of the keys. " : "")
-                            + remedyUnlessBlocked("Restart it to resync it, or replace it."),
+                            + (served ? "Replicas serve its " + share + " share of keys. " : "")
+                            + remedyUnlessBlocked("Restart or replace the node."),
                     commandLine("move") + " --replace " + newAddress);
         } else if (affectedRows().allMatch(NodeRow::isReturning)) {
             return headline(
                     "returning",
                     describeNodes("is coming back.", "are coming back."),
-                    "It will serve again once its stale values are deleted.",
+                    "The node will serve again once its stale values are deleted.",
                     "");
         } else if (worst.unwritable() == 0 && fleet.table().isRerouting()) {
             return headline(
                     "down",
-                    title + " " + share + " of keys are cold.",
+                    title + " " + share + " of keys are rerouted.",
                     describeCause()
                             + "Other nodes are serving its keys, without its data. Restart it, or replace it with"
                             + " an empty server.",
@@ -183,13 +189,14 @@ final class HealthHeadlines {
                 replacement);
     }
 
-    private String refusalRemedy() {
+    private String rejectionRemedy() {
         return switch (worst.detail().split(" ", 2)[0]) {
             case "OOM" -> "Raise its maxmemory, delete keys, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
             default ->
-                "Its server is running. Fix the cause there, or correct the address and credentials in the topology.";
+                "The server is running. Fix the reported error, or correct its address and credentials"
+                        + " in the topology.";
         };
     }
 
@@ -198,8 +205,8 @@ final class HealthHeadlines {
             return headline(
                     "out-of-sync",
                     describeNodes("has failed.", "have failed."),
-                    describeCause()
-                            + "It owns no slot, but a primary may lack a replica. Start it with its nodes.conf, or remove it with CLUSTER FORGET.",
+                    describeCause() + "The node owns no slots, but a primary might now lack a replica. Restart the node"
+                            + " with its nodes.conf, or remove it with CLUSTER FORGET.",
                     commandLine("check"));
         }
         List<NodeRow> resyncing = affectedRows().filter(NodeRow::isResyncing).toList();
@@ -208,7 +215,7 @@ final class HealthHeadlines {
                         "out-of-sync",
                         describeNodes("is out of sync.", "are out of sync."),
                         "Its keys have one fewer copy. "
-                                + remedyUnlessBlocked("It will resync once every router can reach it."),
+                                + remedyUnlessBlocked("The node will resync once every router can reach it."),
                         commandLine("topology routers"))
                 : new Headline(
                         Level.WORKING,
@@ -225,12 +232,12 @@ final class HealthHeadlines {
             return headline(
                     "store",
                     "This router's topology is outdated.",
-                    "The nodes have seen a newer one. Restore this router's access to the store.",
+                    "The nodes have seen a newer version. Restore this router's access to the topology store.",
                     command);
         }
         String title = fleet.cluster().fleet().storeAway() == null
                 ? "The new topology was rejected."
-                : fleet.table().isCluster() ? "The cluster cannot be read." : "The store is unreachable.";
+                : fleet.table().isCluster() ? "The cluster topology cannot be read." : "The store is unreachable.";
         return headline(
                 "store",
                 title,
@@ -263,7 +270,7 @@ final class HealthHeadlines {
         return health.readableShare() == 1
                 ? "Writes fail for " + writes + " of keys."
                 : percent(1 - health.readableShare()) + " of keys fail"
-                        + (health.writableShare() < health.readableShare() ? ", " + writes + " for writes." : ".");
+                        + (health.writableShare() < health.readableShare() ? "; writes fail for " + writes + "." : ".");
     }
 
     private static String percent(double share) {
@@ -288,7 +295,7 @@ final class HealthHeadlines {
         String blockedReason = fleet.cluster().fleet().storeAway() != null
                 ? "the store is unreachable"
                 : fleet.cluster().router().replicationMeter().problem();
-        return blockedReason == null ? remedy : "A repair is blocked: " + blockedReason + ".";
+        return blockedReason == null ? remedy : "Failover or resync is blocked: " + blockedReason + ".";
     }
 
     private String commandLine(String subcommand) {

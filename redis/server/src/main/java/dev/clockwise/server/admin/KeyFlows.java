@@ -11,6 +11,8 @@ import java.util.List;
 /**
  * The shares of keys that move between pairs of nodes. Immutable.
  *
+ * @param moved the fraction of all keys that change owner
+ * @param method how the shares were computed
  * @param transfers the largest transfers
  */
 record KeyFlows(double moved, Method method, List<Transfer> transfers) {
@@ -19,9 +21,7 @@ record KeyFlows(double moved, Method method, List<Transfer> transfers) {
 
     record Transfer(String from, String to, double share) {}
 
-    /**
-     * Computes the flows between two placements. The result is empty if they could only be determined by counting keys.
-     */
+    /** Computes the flows between two placements. Returns no flows if they could only be estimated from sample keys. */
     static KeyFlows between(Placement before, Placement after) {
         if (Movement.bestMethod(before, after) == Method.COUNTED) {
             return new KeyFlows(0, Method.COUNTED, List.of());

@@ -73,11 +73,11 @@ final class LessonEndpoints {
     static AdminResponse run(QueryParameters query, LessonRedis redis) throws InterruptedException {
         query.rejectUnknownParameters("scene", "read");
         String scene = Objects.requireNonNullElse(query.text("scene"), "");
-        int read = query.positiveInt("read", 1, LessonRedis.KEYS.size());
+        int keyNumberToRead = query.positiveInt("read", 1, LessonRedis.KEYS.size());
         try {
             return switch (scene) {
                 case "miss" -> AdminResponse.json(200, redis.runCacheMiss());
-                case "full" -> AdminResponse.json(200, redis.runEviction(read - 1));
+                case "full" -> AdminResponse.json(200, redis.runEviction(keyNumberToRead - 1));
                 default -> throw new BadQueryException("scene must be miss or full (was \"" + scene + "\")");
             };
         } catch (IOException e) {

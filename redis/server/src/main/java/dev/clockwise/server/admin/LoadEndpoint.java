@@ -14,7 +14,7 @@ final class LoadEndpoint implements AdminEndpoint {
 
     private final AdminContext context;
 
-    /** The epoch of each fleet when counting started. */
+    /** The topology epoch of each fleet when this endpoint was created, by fleet name. */
     private final Map<String, Long> firstEpochs = new HashMap<>();
 
     LoadEndpoint(AdminContext context) {

@@ -21,9 +21,9 @@ import java.util.function.ToLongFunction;
  */
 record NodeCounts(String node, List<NodeMeter> meters) {
 
-    private static final double[] BUCKET_BOUNDS_SECONDS = bounds();
+    private static final double[] BUCKET_BOUNDS_SECONDS = computeBucketBounds();
 
-    private static double[] bounds() {
+    private static double[] computeBucketBounds() {
         double[] bounds = new double[NodeMeter.BUCKETS + 1];
         for (int i = 0; i < NodeMeter.BUCKETS; i++) {
             bounds[i] = NodeMeter.bucketUpperBoundMicros(i) / 1e6;

@@ -43,7 +43,7 @@ final class NodeHistory {
             Instant since) {}
 
     @SuppressWarnings("ArrayRecordComponent") // samples are never compared, so an array component is safe
-    private record Sample(long nanos, long commands, long failures, long[] replies) {}
+    private record Sample(long nanos, long commands, long failures, long[] latencyBuckets) {}
 
     private static final class Series {
         final Deque<Sample> samples = new ArrayDeque<>();
@@ -102,7 +102,7 @@ final class NodeHistory {
         return series;
     }
 
-    /** Returns the statistics of a node. The rates are zero right after an epoch change. */
+    /** Returns the statistics of a node. The rates are zero right after a topology change. */
     synchronized TrafficStats statsOf(NodeStatus status) {
         Series series = seriesFor(status);
         return epoch == fleet.table().topology().epoch() && !series.samples.isEmpty()
@@ -123,12 +123,12 @@ final class NodeHistory {
                 commands,
                 commands / seconds,
                 Math.max(0, last.failures() - first.failures()) / seconds,
-                p99(first.replies(), last.replies()),
+                p99Millis(first.latencyBuckets(), last.latencyBuckets()),
                 List.copyOf(series.history),
                 since(series));
     }
 
-    private static @Nullable Double p99(long[] before, long[] after) {
+    private static @Nullable Double p99Millis(long[] before, long[] after) {
         long total = 0;
         for (int i = 0; i < after.length; i++) {
             total += after[i] - before[i];

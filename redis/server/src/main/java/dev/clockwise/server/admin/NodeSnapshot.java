@@ -75,8 +75,9 @@ record NodeSnapshot(
     }
 
     /**
-     * Returns whether the router may send commands to the node. With replication, a node gets no commands once new
-     * connections to it fail (for example, after it was flushed), even if existing connections are still open.
+     * Returns whether the router is allowed to send commands to the node. With replication, the router stops using a
+     * node as soon as a new connection fails (for example, because the handshake detects lost data), even if existing
+     * connections are still open.
      */
     private static boolean isRoutable(ServedCluster cluster, RoutingTable table, NodeStatus status) {
         return table.membership() == null || cluster.fleet().controlLoop().connectFailure(status.node()) == null;

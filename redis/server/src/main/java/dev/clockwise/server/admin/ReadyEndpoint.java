@@ -9,8 +9,9 @@ import java.util.List;
 
 /**
  * The {@code /ready} endpoint, which reports whether this router should receive clients, along with the health of each
- * fleet. The router stays ready as long as it can read some keys, because other routers usually see the same outage. It
- * is not ready if it is draining or has missed a topology update.
+ * fleet. The router stays ready as long as it can read some keys: a node failure usually affects all routers, so
+ * sending clients elsewhere would not help. The router is not ready if it is draining or has missed an update to a
+ * replicated topology.
  */
 final class ReadyEndpoint implements AdminEndpoint {
 
@@ -23,7 +24,7 @@ final class ReadyEndpoint implements AdminEndpoint {
     /**
      * The readiness of one fleet.
      *
-     * @param states its active nodes
+     * @param states the snapshots of the fleet's active nodes
      */
     private record Readiness(ServedCluster cluster, RoutingTable table, Health health, List<NodeSnapshot> states) {
 
@@ -31,7 +32,10 @@ final class ReadyEndpoint implements AdminEndpoint {
             return states.stream().filter(state -> !state.isUp()).toList();
         }
 
-        /** Returns whether the problem is specific to this router, so that other routers can still serve the fleet. */
+        /**
+         * Returns whether this router is draining or has an outdated topology. In both cases, other routers can still
+         * serve the fleet.
+         */
         boolean hasLocalFault() {
             return cluster.listener().isDraining() || hasOutdatedTopology();
         }
@@ -56,7 +60,8 @@ final class ReadyEndpoint implements AdminEndpoint {
                         + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
             }
             if (hasOutdatedTopology()) {
-                return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
+                return "the nodes have seen a newer topology that this router cannot read: check the router's"
+                        + " access to the topology store";
             }
             return health.readableShare() > 0
                     ? ""

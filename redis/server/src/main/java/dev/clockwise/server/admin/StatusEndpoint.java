@@ -56,15 +56,15 @@ final class StatusEndpoint implements AdminEndpoint {
 
     private static void writeNode(Json json, FleetSnapshot fleet, FleetSnapshot.NodeRow row) {
         ReplicaSnapshot replica = row.snapshot().replica();
-        FleetProbe.NodeUsage size = row.usage();
+        FleetProbe.NodeUsage usage = row.usage();
         json.text("id", row.node().id())
                 .text("address", RedactedAddress.of(row.node()))
                 .text("state", fleet.stateOf(row))
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())
-                .numberOrNull("keys", size == null ? null : size.keys())
-                .numberOrNull("usedBytes", size == null ? null : size.bytes())
-                .numberOrNull("maxBytes", size == null || size.maxBytes() == 0 ? null : size.maxBytes());
+                .numberOrNull("keys", usage == null ? null : usage.keys())
+                .numberOrNull("usedBytes", usage == null ? null : usage.bytes())
+                .numberOrNull("maxBytes", usage == null || usage.maxBytes() == 0 ? null : usage.maxBytes());
     }
 }

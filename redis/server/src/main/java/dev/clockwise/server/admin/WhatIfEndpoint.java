@@ -23,7 +23,10 @@ final class WhatIfEndpoint implements AdminEndpoint {
     private final boolean embedded;
 
     /**
-     * Creates the endpoint. If the nodes are {@code embedded}, the suggested command omits the address of a new node.
+     * Creates the endpoint.
+     *
+     * @param embedded whether Clockwise starts the Redis servers itself, in which case the suggested command needs no
+     *     address for a new node
      */
     WhatIfEndpoint(AdminContext context, boolean embedded) {
         this.context = context;
@@ -59,9 +62,8 @@ final class WhatIfEndpoint implements AdminEndpoint {
             throw new IllegalArgumentException("no node would own any keys: add another node first");
         }
         if (target.nodes().size() > MAX_NODES || target.rule().footprint(target).bytes() > MAX_PLACEMENT_BYTES) {
-            throw new IllegalArgumentException(
-                    "this page is limited to " + MAX_NODES + " nodes and a placement size of "
-                            + Formatting.bytes(MAX_PLACEMENT_BYTES) + ": use clockwise plan");
+            throw new IllegalArgumentException("the preview is limited to " + MAX_NODES + " nodes and "
+                    + Formatting.bytes(MAX_PLACEMENT_BYTES) + " of placement memory: use clockwise plan");
         }
         Placement after = Placement.of(Planner.of(target.rule())
                 .map(planner -> planner.plan(before, target))
@@ -103,10 +105,10 @@ final class WhatIfEndpoint implements AdminEndpoint {
                                 ? "enter the new node as HOST:PORT"
                                 : "enter a node id without whitespace, quotes, brackets or any of , = ; |");
             }
-            Node joiner = Node.of(id).withWeight(weight);
+            Node newNode = Node.of(id).withWeight(weight);
             return topology.node(id).isPresent()
-                    ? topology.with(joiner)
-                    : topology.plus(Listing.joining(joiner, topology));
+                    ? topology.with(newNode)
+                    : topology.plus(Listing.joining(newNode, topology));
         }
         Node existing = topology.node(id)
                 .orElseThrow(

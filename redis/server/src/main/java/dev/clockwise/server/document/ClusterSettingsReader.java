@@ -107,7 +107,8 @@ final class ClusterSettingsReader {
 
     private static void requireRedis(Section cluster) {
         if (cluster.hasValue("kind", "memcached")) {
-            throw cluster.error("kind", "kind memcached is not supported: use redis, or remove the entry");
+            throw cluster.error(
+                    "kind", "\"kind: memcached\" is not supported: use \"kind: redis\", or remove the entry");
         }
         Value kind = cluster.fields().find("kind");
         if (kind != null) {
@@ -117,14 +118,14 @@ final class ClusterSettingsReader {
 
     private static FailurePolicy readPolicy(Section cluster) {
         if (cluster.hasValue("policy", "miss")) {
-            throw cluster.error("policy", "policy miss is not supported for Redis: use fail-fast or reroute");
+            throw cluster.error("policy", "\"policy: miss\" is not supported for Redis: use fail-fast or reroute");
         }
         FailurePolicy policy = cluster.enumValue("policy", FailurePolicy.FAIL_FAST);
         if (cluster.has("reroute") && policy != FailurePolicy.REROUTE) {
             throw cluster.error(
                     "reroute",
-                    "the reroute section requires policy: reroute (was " + policy.word()
-                            + "): remove the section, or change the policy");
+                    "the \"reroute\" section requires \"policy: reroute\", but the policy is " + policy.word()
+                            + ": remove the section, or change the policy");
         }
         return policy;
     }
@@ -133,8 +134,8 @@ final class ClusterSettingsReader {
         if (cluster.has("replication") && policy == FailurePolicy.REROUTE) {
             throw cluster.error(
                     "replication",
-                    "replication cannot be combined with policy reroute, because replicas already take"
-                            + " over from a failed node: remove one of them");
+                    "\"replication\" cannot be combined with \"policy: reroute\", because replicas"
+                            + " already take over from a failed node: remove one of the two settings");
         }
         Section section = cluster.subsection("replication", REPLICATION_FIELDS);
         ReplicationOptions defaults = ReplicationOptions.DEFAULT;
@@ -149,16 +150,17 @@ final class ClusterSettingsReader {
     private static HotKeyOptions readHotKeys(Section cluster) {
         Section section = cluster.subsection("hotKeys", List.of("detect", "names"));
         boolean detect = !section.has("detect") || section.flag("detect");
-        boolean cached = cluster.has("nearCache") && !cluster.hasValue("nearCache", "off");
-        if (cached && !detect) {
+        boolean nearCacheEnabled = cluster.has("nearCache") && !cluster.hasValue("nearCache", "off");
+        if (nearCacheEnabled && !detect) {
             throw cluster.error(
                     "nearCache",
-                    "nearCache requires hot key detection (was detect: false): remove one of the two settings");
+                    "nearCache requires hot key detection, but hotKeys.detect is false: remove one of"
+                            + " the two settings");
         }
         return new HotKeyOptions(
                 detect,
                 section.enumValue("names", HotKeyOptions.DEFAULT.names()),
-                cached ? readNearCache(cluster) : null);
+                nearCacheEnabled ? readNearCache(cluster) : null);
     }
 
     private static NearCacheOptions readNearCache(Section cluster) {
@@ -212,9 +214,9 @@ final class ClusterSettingsReader {
         if (bytes > ClientLimits.MAX_REQUEST_BYTES) {
             throw limits.error(
                     "request",
-                    "limits.request must be at most one eighth of the JVM's memory, which is "
-                            + Quantities.formatSize(ClientLimits.MAX_REQUEST_BYTES) + " (was "
-                            + Quantities.formatSize(bytes) + "): lower it, or raise -Xmx");
+                    "limits.request must be at most " + Quantities.formatSize(ClientLimits.MAX_REQUEST_BYTES)
+                            + ", one eighth of the JVM's memory (was " + Quantities.formatSize(bytes)
+                            + "): lower the limit, or raise -Xmx");
         }
         return bytes;
     }
@@ -249,7 +251,7 @@ final class ClusterSettingsReader {
     }
 
     private static Subnet readSubnet(Value value) {
-        String text = value.text("an entry of allow");
+        String text = value.text("an entry of the \"allow\" list");
         return value.place().check(() -> Subnet.parse(text), "");
     }
 
@@ -268,9 +270,9 @@ final class ClusterSettingsReader {
             String missing = cluster.tls() != null ? "users" : cluster.users().isEmpty() ? "tls and users" : "tls";
             throw section.error(
                     "listen",
-                    "a non-loopback listen address requires tls and users (was "
-                            + ServerDocumentReader.formatAddress(listen) + " without " + missing + "): add " + missing
-                            + ", or set insecure: true on a trusted network");
+                    "the non-loopback listen address " + ServerDocumentReader.formatAddress(listen)
+                            + " is not secured (missing: " + missing + "): configure " + missing
+                            + ", or set \"insecure: true\" on a trusted network");
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Parses and formats the durations, sizes and addresses used in server documents. */
 final class Quantities {
 
-    private static final Pattern TIME = Pattern.compile("(0|[1-9][0-9]{0,8})(ms|s|m|h)");
+    private static final Pattern DURATION = Pattern.compile("(0|[1-9][0-9]{0,8})(ms|s|m|h)");
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,8})(B|KB|MB|GB)");
     private static final Pattern ADDRESS = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])" + ":([0-9]{1,5})");
 
@@ -22,7 +22,7 @@ final class Quantities {
     /** Parses an integer with the unit ms, s, m or h. */
     static Duration parseDuration(Value value, String label, Duration min, Duration max) {
         if (value instanceof Scalar scalar) {
-            Matcher time = TIME.matcher(scalar.text());
+            Matcher time = DURATION.matcher(scalar.text());
             if (time.matches()) {
                 long number = Long.parseLong(time.group(1));
                 Duration duration = switch (time.group(2)) {

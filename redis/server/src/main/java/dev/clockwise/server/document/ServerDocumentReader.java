@@ -57,7 +57,8 @@ final class ServerDocumentReader {
         if (!address.getAddress().isLoopbackAddress() && (secret == null || tls == null)) {
             throw admin.error(
                     "address",
-                    "a non-loopback admin.address requires a token and tls (was " + formatAddress(address) + "): add "
+                    "the non-loopback admin.address " + formatAddress(address)
+                            + " requires both admin.token and admin.tls: add admin."
                             + (secret == null ? "token" : "tls") + ", or listen on 127.0.0.1");
         }
         return new AdminSettings(address, secret, tls);

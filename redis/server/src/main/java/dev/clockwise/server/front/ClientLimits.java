@@ -32,7 +32,7 @@ public record ClientLimits(
 
     /**
      * The upper bound for {@code requestBytes}: 512 MiB as in Redis, or one eighth of the buffer memory if that is
-     * less. A request is buffered in full and copied as it grows.
+     * less. The headroom is needed because a request is buffered in full and copied as it grows.
      */
     public static final int MAX_REQUEST_BYTES = MemoryBudget.PROCESS.maxValueBytes();
 

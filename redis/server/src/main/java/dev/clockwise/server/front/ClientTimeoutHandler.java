@@ -31,7 +31,10 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** When the client was last seen authenticated; initially, when it connected. */
     private long lastLoggedInNanos;
 
-    /** When the current incomplete request started. The next two fields hold the counters at that time. */
+    /**
+     * When the current incomplete request started. The next two fields record the requests and bytes received up to
+     * that time.
+     */
     private long requestStartNanos;
 
     private long requestCountAtStart;

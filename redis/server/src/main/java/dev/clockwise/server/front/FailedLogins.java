@@ -37,7 +37,10 @@ final class FailedLogins {
                 network, (expiryNanos == null || expiryNanos - nowNanos < 0 ? nowNanos : expiryNanos) + DECAY_NANOS);
     }
 
-    /** Removes a failure that was recorded in advance for a password that proved correct. */
+    /**
+     * Removes one failure. Logins are counted as failed before they are verified, so this is called when a password
+     * turns out to be correct.
+     */
     synchronized void undoFailure(String address) {
         expiryByNetwork.computeIfPresent(network(address), (network, expiryNanos) -> expiryNanos - DECAY_NANOS);
     }

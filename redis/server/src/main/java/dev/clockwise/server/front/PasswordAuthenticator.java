@@ -140,7 +140,8 @@ public final class PasswordAuthenticator implements Authenticator {
             String user, byte[] password, String fingerprint, String address) {
         long now = clock.getAsLong();
         boolean throttled = failedLogins.isThrottled(address, now);
-        // Count the failure before hashing: the lack of an immediate success already reveals a wrong guess.
+        // Count the attempt as failed before hashing. A cached correct password succeeds immediately, so an attacker
+        // can recognize a wrong guess without waiting for the hash.
         if (!throttled
                 && !fingerprint.equals(verifiedFingerprints.get(user))
                 && failedFingerprints.putIfAbsent(fingerprint, false) == null) {

@@ -88,7 +88,10 @@ public final class PasswordHash {
                         + " shown): generate it with clockwise password");
     }
 
-    /** Returns whether the password matches. Takes the same time for any input. */
+    /**
+     * Returns whether the password matches. The slow hash runs even for an invalid password, and the comparison takes
+     * constant time.
+     */
     boolean matches(char[] password) {
         boolean valid = password.length > 0 && password.length <= MAX_PASSWORD_LENGTH && !containsNul(password);
         byte[] derived = derive(valid ? password : new char[] {0}, salt, iterations);

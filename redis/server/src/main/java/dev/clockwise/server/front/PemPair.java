@@ -26,9 +26,9 @@ import java.util.regex.Pattern;
  */
 public record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
-    private static final Pattern KEY =
+    private static final Pattern PRIVATE_KEY_PATTERN =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final Map<String, String> SIGNATURES =
+    private static final Map<String, String> SIGNATURE_ALGORITHMS =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA", "Ed25519", "Ed25519");
     private static final String KEY_MISMATCH =
             "the private key does not match the certificate: use a matching pair, with the leaf certificate first";
@@ -55,7 +55,7 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
                     "the certificate file contains no certificate: provide one in PEM format, followed"
                             + " by its chain");
         }
-        Matcher matcher = KEY.matcher(new String(key, StandardCharsets.US_ASCII));
+        Matcher matcher = PRIVATE_KEY_PATTERN.matcher(new String(key, StandardCharsets.US_ASCII));
         if (!matcher.find()) {
             throw new IllegalArgumentException(
                     "the key file contains no unencrypted PKCS #8 key (-----BEGIN PRIVATE KEY-----):"
@@ -66,7 +66,7 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
     private static PemPair of(List<X509Certificate> chain, String base64) {
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
-        String signature = SIGNATURES.get(algorithm);
+        String signature = SIGNATURE_ALGORITHMS.get(algorithm);
         if (signature == null) {
             throw new IllegalArgumentException("the key type must be RSA, EC or Ed25519 (was " + algorithm + ")");
         }

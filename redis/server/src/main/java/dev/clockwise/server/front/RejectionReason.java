@@ -17,9 +17,9 @@ public enum RejectionReason {
     /** A request did not arrive completely in time. */
     REQUEST("a request did not arrive completely within limits.frame"),
     /** The client stopped reading replies. */
-    OUTPUT("it left replies unread for longer than limits.unread"),
+    OUTPUT("replies were left unread for longer than limits.unread"),
     /** The client was idle for too long. */
-    IDLE("it was idle for longer than limits.idle");
+    IDLE("the connection was idle for longer than limits.idle");
 
     private final String description;
 

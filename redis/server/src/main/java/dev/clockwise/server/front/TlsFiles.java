@@ -54,7 +54,7 @@ public final class TlsFiles {
         return new TlsFiles(certificate, key);
     }
 
-    /** Refreshes periodically, until the executor is shut down. */
+    /** Checks the files for changes every ten seconds, until the executor is shut down. */
     public void watch(ScheduledExecutorService executor) {
         var unused = BackgroundTasks.repeat(executor, REFRESH_INTERVAL, this::refresh);
     }

@@ -17,7 +17,7 @@ public record Health(String method, List<HealthProblem> problems) {
      * Scale for rounding shares to nine decimal places. Rounding removes floating-point error, so that the readable
      * share is exactly 0 if all keys are unavailable.
      */
-    private static final double PRECISION = 1e9;
+    private static final double ROUNDING_SCALE = 1e9;
 
     /** Returns the share of the key space that can be read, from 0 to 1. */
     public double readableShare() {
@@ -68,6 +68,6 @@ public record Health(String method, List<HealthProblem> problems) {
     }
 
     private static double round(double share) {
-        return Math.round(share * PRECISION) / PRECISION;
+        return Math.round(share * ROUNDING_SCALE) / ROUNDING_SCALE;
     }
 }

@@ -78,8 +78,8 @@ public final class HealthMonitor {
         List<HealthProblem> knownProblems = new ArrayList<>();
         for (Node node : table.active()) {
             String failure = loop.connectFailure(node);
-            // A node that refuses only new connections still serves keys, except with replication, which stops routing
-            // to a node after one refused connection.
+            // Without replication, a node that refuses new connections still serves keys over its existing ones. With
+            // replication, the router stops using the node after one refused connection.
             if (failure != null && table.membership() == null && probe.isPartlyConnected(node)) {
                 knownProblems.add(new HealthProblem(
                         HealthCause.NODE_REFUSES, node, "existing connections work, but new ones fail: " + failure));

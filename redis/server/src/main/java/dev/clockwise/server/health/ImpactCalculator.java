@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes each unavailable part of the key space to one problem. If keys are simply routed to their owners, it sums
- * the shares of the faulty nodes. With rerouting, degraded replication or a stuck move, it routes sample keys through
- * the router's key policy instead. Each instance performs one calculation.
+ * Attributes each unavailable part of the key space to one problem. If keys are simply routed to their owners, the
+ * calculator sums the shares of the faulty nodes. With rerouting, degraded replication or a stuck move, it estimates
+ * the shares by routing sample keys instead. Each instance performs one calculation.
  */
 final class ImpactCalculator {
 
@@ -56,19 +56,19 @@ final class ImpactCalculator {
         if (table.active().isEmpty()) {
             add(new HealthProblem(HealthCause.NO_OWNER, Node.NONE, "no node has a weight above 0"), 1, 1);
         } else if (table.isCluster()) {
-            addSlots();
+            addSlotImpact();
         } else if (table.isRerouting()
                 || table.isOverdue()
                 || (membership != null && !(membership.isHealthy() && faults.isEmpty()))) {
             method = Method.COUNTED;
             for (int i = 0; i < KeyShares.SAMPLE; i++) {
-                addKey(RespConversions.toArgument("key:" + i), 1.0 / KeyShares.SAMPLE);
+                addKeyImpact(RespConversions.toArgument("key:" + i), 1.0 / KeyShares.SAMPLE);
             }
         } else if (!faults.isEmpty()) {
             Balance balance = shares.get();
             method = balance.method();
             balance.nodes()
-                    .forEach(owner -> addOwner(owner.node(), owner.share().toDouble()));
+                    .forEach(owner -> addOwnerImpact(owner.node(), owner.share().toDouble()));
         }
         return new Health(
                 method.toString(),
@@ -79,10 +79,10 @@ final class ImpactCalculator {
                         .toList());
     }
 
-    private void addSlots() {
+    private void addSlotImpact() {
         int unassigned = ClusterView.SLOTS;
         for (Node owner : table.active()) {
-            addOwner(owner, (double) owner.points().size() / ClusterView.SLOTS);
+            addOwnerImpact(owner, (double) owner.points().size() / ClusterView.SLOTS);
             unassigned -= owner.points().size();
         }
         if (unassigned > 0) {
@@ -91,18 +91,18 @@ final class ImpactCalculator {
                     new HealthProblem(
                             HealthCause.UNCOVERED_SLOTS,
                             Node.NONE,
-                            "no node owns " + Formatting.plural(unassigned, "slot")),
+                            "the cluster has " + Formatting.plural(unassigned, "slot") + " without an owner"),
                     share,
                     share);
         }
     }
 
-    private void addOwner(Node owner, double share) {
+    private void addOwnerImpact(Node owner, double share) {
         add(problemAt(owner, true), share, 0);
         add(problemAt(owner, false), 0, share);
     }
 
-    private void addKey(byte[] key, double share) {
+    private void addKeyImpact(byte[] key, double share) {
         Node owner = table.placement().owner(key);
         HealthProblem readProblem = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
         if (readProblem != null) {

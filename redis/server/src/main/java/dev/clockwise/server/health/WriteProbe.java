@@ -45,8 +45,8 @@ final class WriteProbe {
     }
 
     /**
-     * Provides a probe key for each Redis Cluster slot. A node redirects a key that it does not own without checking
-     * whether it can accept writes.
+     * Provides a probe key for each Redis Cluster slot. The key must belong to the probed node, which would otherwise
+     * redirect the command without checking whether it can accept writes.
      */
     private static final class SlotKeys {
         static final int[] SUFFIXES = new int[ClusterView.SLOTS];
@@ -99,8 +99,8 @@ final class WriteProbe {
         if (connection.pendingCount() > 0) {
             return;
         }
-        // Name the connection, or a move would mistake it for a client that bypasses the routers. Repeat after a fault,
-        // because a busy node rejects SETNAME.
+        // Name the connection, or resharding would mistake it for a client that bypasses the routers. Set the name
+        // again after a fault, because a busy node rejects SETNAME.
         if (connection != existing || faults.containsKey(endpoint)) {
             CompletableFuture<?> unused = NodeClient.over(connection)
                     .execute("CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
@@ -113,8 +113,8 @@ final class WriteProbe {
     }
 
     /**
-     * Returns a probe key. For Redis Cluster, picks one of the node's slots at random, because a migrating slot would
-     * always redirect.
+     * Returns a probe key. For Redis Cluster, picks one of the node's slots at random, because a fixed slot would
+     * redirect every probe while it is being migrated.
      */
     private String probeKeyFor(Node node) {
         List<Position> slots = node.points();

@@ -38,7 +38,7 @@ public final class HotKeyDetector implements KeySamples {
     private static final long REVIEW_INTERVAL_NANOS = NANOS_PER_SECOND / 4;
     private static final long COOLDOWN_NANOS = 5 * NANOS_PER_SECOND;
     private static final double HOT_RATE = 1000;
-    private static final double MIN_RATE = 100;
+    private static final double MIN_RATE_FOR_LOAD_FRACTION = 100;
     private static final double HOT_LOAD_FRACTION = 0.1;
 
     /** Minimum number of samples before a key can become hot. Fewer samples could be noise. */
@@ -127,7 +127,8 @@ public final class HotKeyDetector implements KeySamples {
         if (buckets.isEmpty() && hotKeys.isEmpty()) {
             return Set.of();
         }
-        // The short window detects new keys quickly; the full window detects keys with few samples.
+        // The short window detects newly hot keys quickly; the full window collects enough samples for keys with lower
+        // rates.
         for (long windowNanos : List.of(2 * NANOS_PER_SECOND, WINDOW.toNanos() + NANOS_PER_SECOND)) {
             List<SampleBucket> recent = buckets.stream()
                     .filter(bucket -> nowNanos - bucket.startNanos <= windowNanos)
@@ -136,10 +137,11 @@ public final class HotKeyDetector implements KeySamples {
                     .flatMap(bucket -> bucket.commandsByNode().values().stream())
                     .mapToLong(Long::longValue)
                     .sum();
-            counts(recent).forEach((key, count) -> {
+            countByKey(recent).forEach((key, count) -> {
                 double rate = rate(count.total, recent.get(0).startNanos, nowNanos);
-                double heat =
-                        Math.max(rate / HOT_RATE, Math.min(rate / MIN_RATE, count.total / total / HOT_LOAD_FRACTION));
+                double heat = Math.max(
+                        rate / HOT_RATE,
+                        Math.min(rate / MIN_RATE_FOR_LOAD_FRACTION, count.total / total / HOT_LOAD_FRACTION));
                 HotState before = hotKeys.get(key);
                 boolean qualifies = heat >= 1 && count.total >= MIN_SAMPLES * Sampler.MEAN_INTERVAL;
                 if (before == null
@@ -169,7 +171,7 @@ public final class HotKeyDetector implements KeySamples {
         if (hotKeys.size() == MAX_HOT_KEYS) {
             hotKeys.entrySet().stream()
                     .min(Comparator.comparingDouble(entry -> entry.getValue().rate()))
-                    .filter(coolest -> 2 * coolest.getValue().rate() <= rate)
+                    .filter(leastActive -> 2 * leastActive.getValue().rate() <= rate)
                     .map(Map.Entry::getKey)
                     .ifPresent(hotKeys::remove);
         }
@@ -183,7 +185,7 @@ public final class HotKeyDetector implements KeySamples {
                         .anyMatch(keyAccess -> keyAccess.key().equals(key)));
     }
 
-    private static Map<SampledKey, KeyCounts> counts(Collection<SampleBucket> selected) {
+    private static Map<SampledKey, KeyCounts> countByKey(Collection<SampleBucket> selected) {
         Map<SampledKey, KeyCounts> counts = new HashMap<>();
         for (SampleBucket bucket : selected) {
             bucket.frequentItems().forEach((keyAccess, commands) -> {
@@ -205,12 +207,15 @@ public final class HotKeyDetector implements KeySamples {
         return (double) commands * NANOS_PER_SECOND / Math.max(NANOS_PER_SECOND, nowNanos - startNanos);
     }
 
-    /** Returns the busiest keys, busiest first. A hot key's rates are averaged from its first sample in the window. */
+    /**
+     * Returns the busiest keys, busiest first. A hot key's rates are averaged over the time since its first sample in
+     * the window.
+     */
     public synchronized List<KeyLoad> busiest(int limit) {
         long nowNanos = clock.getAsLong();
         expireBuckets(nowNanos);
         List<KeyLoad> loads = new ArrayList<>();
-        counts(buckets).forEach((key, count) -> {
+        countByKey(buckets).forEach((key, count) -> {
             HotState hotState = hotKeys.get(key);
             if (hotState == null && count.total < 3 * Sampler.MEAN_INTERVAL) {
                 return;

@@ -69,7 +69,10 @@ public final class Lesson {
                 .toArray();
     }
 
-    /** Writes the angles of the drawn keys. Four decimal places are accurate to a tenth of a pixel. */
+    /**
+     * Writes the ring angles of the 1,000 keys that the page draws, as fractions of a full turn. Four decimal places
+     * are accurate to a tenth of a pixel.
+     */
     public static void writeKeys(Json json) {
         json.array(
                 "turns",
@@ -110,8 +113,8 @@ public final class Lesson {
     }
 
     /**
-     * Writes the replica of each drawn key and of each point's arc. With only one node, that node is reported as the
-     * replica.
+     * Writes the replica (the second node in the preference list) for each drawn key and each ring point. With only one
+     * node, that node is reported as the replica.
      */
     public static void writeReplicas(Json json, Placement ring) {
         Function<Position, String> replica = position -> {
@@ -163,7 +166,7 @@ public final class Lesson {
                 .collect(Collectors.joining());
     }
 
-    /** Writes how many of the counted keys each node owns. */
+    /** Writes how many of 100,000 sample keys each node owns. */
     public static void writeKeyCounts(Json json, Placement ring) {
         Map<String, long[]> owned = new TreeMap<>();
         for (long position : CountedKeys.POSITIONS) {

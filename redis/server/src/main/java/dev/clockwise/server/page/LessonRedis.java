@@ -50,7 +50,10 @@ public final class LessonRedis implements AutoCloseable {
 
     private record Step(String command, @Nullable String reply, long micros) {}
 
-    /** The password of a dedicated user, because the default user may not run CONFIG SET. */
+    /**
+     * The password of the {@code lesson} user, which is needed because the default user has no permission to run CONFIG
+     * SET.
+     */
     private final String password = UUID.randomUUID().toString();
 
     private @Nullable LocalRedis server;

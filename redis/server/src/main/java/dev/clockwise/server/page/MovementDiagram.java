@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a key movement to the JSON that the web UI draws: nodes with their shares, and arcs with their owners before
- * and after. Angles are in turns, from 0 to 1.
+ * and after. Angles are fractions of a full turn, from 0 to 1.
  *
  * <p>The <em>ring</em> layout draws each arc at its hash position. If the placement has no arcs or too many, the
  * <em>wheel</em> layout is used instead: a pie chart with the moving shares first. Immutable.
@@ -160,7 +160,7 @@ public final class MovementDiagram {
         return position.toBigInteger().doubleValue() / space.size().doubleValue();
     }
 
-    /** Rounds to six decimal places, which is far below one pixel. */
+    /** Rounds an angle to six decimal places. The rounding error is far less than one pixel. */
     static double rounded(double turn) {
         return Math.round(turn * 1e6) / 1e6;
     }

@@ -242,12 +242,12 @@ class AdminAccessTest {
         TlsFiles tls = TlsFiles.open(TLS.resolve("server.crt"), TLS.resolve("server.key"));
         assertThatThrownBy(() -> new AdminOptions(everywhere, null, null))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a non-loopback admin address requires a token and TLS (was 0.0.0.0 with neither):"
+                .hasMessage("the non-loopback admin address 0.0.0.0 requires a token and TLS, but has neither:"
                         + " configure both, or bind to 127.0.0.1; nothing was started");
         assertThatThrownBy(() -> new AdminOptions(everywhere, TOKEN, null))
-                .hasMessageContaining("with no TLS")
+                .hasMessageContaining("has no TLS")
                 .hasMessageNotContaining(TOKEN);
-        assertThatThrownBy(() -> new AdminOptions(everywhere, null, tls)).hasMessageContaining("with no token");
+        assertThatThrownBy(() -> new AdminOptions(everywhere, null, tls)).hasMessageContaining("has no token");
         assertThat(new AdminOptions(everywhere, TOKEN, tls).toString()).doesNotContain(TOKEN);
     }
 

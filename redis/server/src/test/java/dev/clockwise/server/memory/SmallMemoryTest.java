@@ -230,7 +230,7 @@ class SmallMemoryTest {
             TestClient client = client();
             client.send(set("k", mebibytes * MIB));
             String refusal = read(client);
-            assertThat(refusal).startsWith("-ERR Protocol error: a frame must be at most ");
+            assertThat(refusal).startsWith("-ERR Protocol error: the request or reply exceeds the limit of ");
             limit = Long.parseLong(refusal.replaceAll("\\D", ""));
         }
         assertThat(limit).isGreaterThan(30 * MIB);

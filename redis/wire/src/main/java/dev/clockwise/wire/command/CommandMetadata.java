@@ -136,7 +136,7 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
                 return entries.get(i + 1);
             }
         }
-        throw new IllegalArgumentException("no " + name + " in " + map);
+        throw new IllegalArgumentException("field \"" + name + "\" is missing from " + map);
     }
 
     private static List<Value> asList(@Nullable Value value) {

@@ -200,7 +200,8 @@ public final class CommandSpec {
     }
 
     /**
-     * Reconciles this spec with another node's description of the same command. Returns this spec if they agree.
+     * Reconciles this spec with another node's description of the same command. Returns this spec if they agree, and a
+     * spec that rejects the command if their key positions or routing modes differ.
      *
      * @param firstNode the node that reported this spec
      * @param secondNode the node that reported {@code other}

@@ -50,7 +50,7 @@ public final class CommandTable {
     /** A command with its subcommands. */
     private record Entry(CommandSpec spec, @Nullable NameTable<CommandSpec> subcommands) {}
 
-    /** Loads the tables when they are first needed. */
+    /** Loads the built-in command table on first use. */
     private static final class Redis7 {
         static final CommandTable TABLE = load();
 
@@ -78,11 +78,11 @@ public final class CommandTable {
         this.reportingNodes = reportingNodes;
         Map<String, Map<String, CommandSpec>> subcommands = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
-            String container = spec.parentName();
-            if (container != null) {
+            String parent = spec.parentName();
+            if (parent != null) {
                 subcommands
-                        .computeIfAbsent(container, name -> new HashMap<>())
-                        .put(spec.name().substring(container.length() + 1), spec);
+                        .computeIfAbsent(parent, name -> new HashMap<>())
+                        .put(spec.name().substring(parent.length() + 1), spec);
             }
         }
         Map<String, Entry> entries = new HashMap<>();
@@ -103,9 +103,10 @@ public final class CommandTable {
     /**
      * Returns a table extended with the additional commands that a node supports, up to {@value #MAX_LEARNED} in total.
      *
-     * <p>A new command is routed by key if the node reports its key positions, and rejected otherwise. Built-in
-     * commands can only gain options. If nodes disagree about a command's key positions, it is rejected from then on.
-     * If they disagree about its arity, the most lenient applies.
+     * <p>A new command is routed by key if the node reports its key positions, and rejected otherwise. For a built-in
+     * command, only the arity can change, to allow newer options. If nodes disagree about a new command's key
+     * positions, the command is rejected from then on. If they disagree about its arity, the most lenient arity
+     * applies.
      *
      * @param commandReply the node's reply to COMMAND; errors and unparseable entries are ignored
      * @param node the node id
@@ -115,7 +116,7 @@ public final class CommandTable {
         SortedMap<String, CommandSpec> updated = new TreeMap<>(specs);
         Map<String, String> reportedBy = new HashMap<>(reportingNodes);
         for (CommandMetadata command : CommandMetadata.parseAll(commandReply)) {
-            if (!mayLearn(command, node, updated, reportedBy)) {
+            if (!canLearn(command, node, updated, reportedBy)) {
                 updated.computeIfPresent(command.name(), (name, spec) -> spec.withOptionsOf(command));
                 continue;
             }
@@ -132,10 +133,10 @@ public final class CommandTable {
     }
 
     /**
-     * Returns whether a command may be added or updated. A subcommand is allowed only if its parent is new or already
-     * has subcommands, since it would otherwise shadow the parent's first argument.
+     * Returns whether a command can be added or updated. A subcommand is allowed only if its parent is new or already
+     * has subcommands. Otherwise, the first argument of an existing command would be mistaken for a subcommand name.
      */
-    private boolean mayLearn(
+    private boolean canLearn(
             CommandMetadata command, String node, Map<String, CommandSpec> updated, Map<String, String> reportedBy) {
         String name = command.name();
         // Redis 6.2 lists these HTTP tokens as commands. They must stay unknown so that the router disconnects a
@@ -150,9 +151,9 @@ public final class CommandTable {
         if (separator < 0 || updated.containsKey(name)) {
             return true;
         }
-        String container = name.substring(0, separator);
-        boolean isNew = !specs.containsKey(container) && node.equals(reportedBy.get(container));
-        return isNew || hasSubcommands(container);
+        String parent = name.substring(0, separator);
+        boolean isNew = !specs.containsKey(parent) && node.equals(reportedBy.get(parent));
+        return isNew || hasSubcommands(parent);
     }
 
     private boolean hasSubcommands(String name) {
@@ -171,11 +172,9 @@ public final class CommandTable {
             return explicit;
         }
         int separator = command.name().indexOf('|');
-        RoutingPolicy container =
+        RoutingPolicy parent =
                 separator < 0 ? null : policies.get(command.name().substring(0, separator));
-        return container != null && container.routingMode() == RoutingMode.REFUSED
-                ? container
-                : RoutingPolicy.of(command);
+        return parent != null && parent.routingMode() == RoutingMode.REFUSED ? parent : RoutingPolicy.of(command);
     }
 
     /**
@@ -210,9 +209,9 @@ public final class CommandTable {
     public String unknownCommandError(Request request) {
         String name = argumentPrefix(request, 0, MAX_ECHO_BYTES);
         if (names.find(request, 0) != null) {
-            String container = request.argument(0).toString(StandardCharsets.UTF_8);
+            String parent = request.argument(0).toString(StandardCharsets.UTF_8);
             return toSingleLine("ERR unknown subcommand '" + argumentPrefix(request, 1, MAX_ECHO_BYTES) + "'. Try "
-                    + container.toUpperCase(Locale.ROOT) + " HELP.");
+                    + parent.toUpperCase(Locale.ROOT) + " HELP.");
         }
         StringBuilder arguments = new StringBuilder();
         int length = 0;

@@ -3,8 +3,9 @@ package dev.clockwise.wire.command;
 import dev.clockwise.wire.resp.Request;
 
 /**
- * Strategies for finding the keys in a request. Most commands use the key specs that Redis reports. Commands whose
- * specs miss keys, or can mistake an option value for a keyword, are parsed the way the command itself parses them.
+ * Strategies for finding the keys in a request. Most commands use the key specs that Redis reports. Some specs miss
+ * keys or can mistake an option value for a keyword, so the arguments of those commands are parsed as Redis itself
+ * parses them.
  */
 enum KeyFinder {
     /** Uses the server's key specs. */
@@ -86,8 +87,8 @@ enum KeyFinder {
         }
 
         /**
-         * Returns the index of an option, or 0 if it does not occur up to STREAMS. Unknown options are left for the
-         * node to reject.
+         * Returns the index of an option, or 0 if it is absent. The search stops at STREAMS. Unknown options are left
+         * for the node to reject.
          */
         private int indexOfOption(Request request, String lowerCase) {
             int i = 1;

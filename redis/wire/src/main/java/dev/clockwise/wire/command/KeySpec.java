@@ -80,7 +80,10 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> p
         return flags.contains("not_key");
     }
 
-    /** Returns whether this spec finds all the keys that it covers. */
+    /**
+     * Returns whether this spec is guaranteed not to miss keys, meaning that Redis marks it as neither unknown nor
+     * incomplete.
+     */
     boolean isComplete() {
         return begin != Begin.UNKNOWN && find != Find.UNKNOWN && !flags.contains("incomplete");
     }
@@ -107,7 +110,7 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> p
             return;
         }
         if (find == Find.KEYNUM) {
-            findCounted(command, request, first, positions);
+            findByNumKeys(command, request, first, positions);
         } else {
             findRange(command, request, first, positions);
         }
@@ -151,7 +154,7 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> p
         }
     }
 
-    private void findCounted(CommandSpec command, Request request, int begin, KeyPositions positions) {
+    private void findByNumKeys(CommandSpec command, Request request, int begin, KeyPositions positions) {
         int countIndex = begin + parameters.get(0);
         int first = begin + parameters.get(1);
         int step = parameters.get(2);

@@ -34,15 +34,15 @@ enum NumKeysRule {
     static final long NOT_A_NUMBER = Long.MIN_VALUE;
 
     private final int minKeys;
-    private final String notNumber;
-    private final String tooFew;
-    private final String tooMany;
+    private final String notNumberMessage;
+    private final String tooFewMessage;
+    private final String tooManyMessage;
 
-    NumKeysRule(int minKeys, String notNumber, String tooFew, String tooMany) {
+    NumKeysRule(int minKeys, String notNumberMessage, String tooFewMessage, String tooManyMessage) {
         this.minKeys = minKeys;
-        this.notNumber = notNumber;
-        this.tooFew = tooFew;
-        this.tooMany = tooMany;
+        this.notNumberMessage = notNumberMessage;
+        this.tooFewMessage = tooFewMessage;
+        this.tooManyMessage = tooManyMessage;
     }
 
     static NumKeysRule of(String command) {
@@ -60,15 +60,15 @@ enum NumKeysRule {
     }
 
     String notNumberError() {
-        return "ERR " + notNumber;
+        return "ERR " + notNumberMessage;
     }
 
     String tooFewError(String command) {
-        return "ERR " + tooFew.replace("%", command);
+        return "ERR " + tooFewMessage.replace("%", command);
     }
 
     String tooManyError() {
-        return "ERR " + tooMany;
+        return "ERR " + tooManyMessage;
     }
 
     /**

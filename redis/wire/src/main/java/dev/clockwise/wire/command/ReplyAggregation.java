@@ -31,7 +31,9 @@ public enum ReplyAggregation {
     /** Takes the maximum per name from arrays of alternating names and integers, in the order of the first reply. */
     LARGEST_BY_NAME("the largest for each name"),
 
-    /** Returns the names and values if all replies agree; otherwise an error that lists the differing names. */
+    /**
+     * Returns the name-value pairs if all replies agree; otherwise an error that lists the names whose values differ.
+     */
     AGREED("if all nodes agree"),
     /** Merges INFO text: additive fields are summed, and other fields that differ are omitted. */
     INFO("sums, the oldest version, and fields that are equal on all nodes");

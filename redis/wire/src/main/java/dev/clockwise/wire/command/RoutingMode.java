@@ -12,7 +12,10 @@ public enum RoutingMode {
     ANY("to any node"),
     /** Answered by the router itself. */
     LOCAL("answered by the router"),
-    /** Starts, ends or guards a transaction, which runs on a dedicated connection to the owner of its first key. */
+    /**
+     * Starts or ends a transaction, or watches keys for one. A transaction runs on a dedicated connection to the owner
+     * of its first key.
+     */
     TRANSACTION("in a transaction, on one node"),
     /** Sent to the owner of its keys on a dedicated connection, because the reply may take a long time. */
     BLOCKING("to the node of its keys, on a dedicated connection"),

@@ -4,12 +4,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a Redis connection: {@code OWNER}, or {@code OWNER,version:N} if it carries commands on keys. Fencing
- * (locking out routers that use an outdated topology) reads the version from this name. The format must not change,
- * because older releases read and write it.
+ * The name of a Redis connection: {@code OWNER}, or {@code OWNER,version:N} if the connection is used to access keys.
+ * Fencing (locking out routers that use an outdated topology) reads the version from this name. The format must not
+ * change, because older releases read and write it.
  *
- * @param owner the name without the version
- * @param version the topology version under which commands are sent, or {@link #NO_VERSION}
+ * @param owner the name without the version, which identifies the process that opened the connection
+ * @param version the topology version used to route the connection's commands, or {@link #NO_VERSION}
  */
 public record ClientName(String owner, long version) {
     public static final long NO_VERSION = -1;

@@ -4,18 +4,19 @@ import dev.clockwise.wire.resp.Value;
 import java.util.List;
 
 /**
- * One iteration of {@code SCAN}, {@code SSCAN} or {@code HSCAN}. While {@link #hasNext}, send {@link #nextCommand} and pass its reply
- * to {@link #advance}. An element may be returned twice. Not thread-safe.
+ * Tracks the cursor of a full {@code SCAN}, {@code SSCAN} or {@code HSCAN} iteration. While {@link #hasNext} returns
+ * true, send {@link #nextCommand} and pass its reply to {@link #advance}. An element may be returned more than once.
+ * Not thread-safe.
  */
 public final class ScanCursor {
     private static final String START = "0";
 
-    private final List<Object> prefix;
+    private final List<Object> commandPrefix;
     private String cursor = START;
     private boolean finished;
 
-    private ScanCursor(Object... prefix) {
-        this.prefix = List.of(prefix);
+    private ScanCursor(Object... commandPrefix) {
+        this.commandPrefix = List.of(commandPrefix);
     }
 
     /** Returns a cursor over the keys of a server. */
@@ -34,19 +35,19 @@ public final class ScanCursor {
 
     /** Returns the command that reads the next page of about {@code count} elements. */
     public byte[][] nextCommand(int count) {
-        return RespConversions.command(prefix, cursor, "COUNT", count);
+        return RespConversions.command(commandPrefix, cursor, "COUNT", count);
     }
 
     /**
-     * Moves past a page, and returns its elements.
+     * Updates the cursor from a scan reply, and returns the reply's elements.
      *
-     * @throws IllegalArgumentException if the reply is not a page
+     * @throws IllegalArgumentException if the reply does not consist of a cursor and a list
      */
     public List<Value> advance(Value reply) {
         if (!(reply instanceof Value.Values page
                 && page.values().size() == 2
                 && page.values().get(1) instanceof Value.Values elements)) {
-            throw new IllegalArgumentException("the reply to a scan is not a cursor and a list");
+            throw new IllegalArgumentException("invalid scan reply: expected a cursor and a list of elements");
         }
         cursor = page.values().get(0).toString();
         finished = cursor.equals(START);

@@ -52,8 +52,8 @@ public final class ReadBuffers {
     }
 
     /**
-     * Moves small content into a small buffer with spare capacity, so that it does not retain a read buffer. Takes
-     * ownership of the argument.
+     * Copies up to 2 KiB of content into a small buffer, so that it does not keep a large read buffer allocated. Larger
+     * content is returned unchanged. Takes ownership of the argument.
      */
     public static ByteBuf copyIfSmall(ByteBuf bytes) {
         if (bytes.readableBytes() > SMALL_BUFFER_BYTES || bytes.capacity() <= SMALL_BUFFER_BYTES) {

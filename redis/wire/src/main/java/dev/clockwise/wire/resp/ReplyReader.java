@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Splits a RESP2 or RESP3 stream into frames without decoding their values.
  *
- * <p>A frame is one reply or push message, including any preceding attributes. Many clients share a connection, so the
- * reader is lenient: it accepts any nesting depth, line length and number format, and limits only the frame size.
- * Streamed types are rejected, since Redis never sends them.
+ * <p>A frame is one reply or push message, including any preceding attributes. A protocol error would close a
+ * connection that many clients share, so the reader is lenient: it accepts any nesting depth, line length and number
+ * format, and limits only the frame size. Streamed types are rejected, since Redis never sends them.
  *
  * <p>Results do not depend on how the input is fragmented. Bulk string contents are not examined, and memory use is
  * constant. After a protocol error, every call rethrows it. Not thread-safe.
@@ -191,8 +191,9 @@ public final class ReplyReader {
     }
 
     /**
-     * A fast path for long arrays that skips bulk strings of 1 to 999 bytes with one 8-byte read each. That read covers
-     * the trailing CR LF and the next header. Other values, and the last one, use the general path.
+     * Skips consecutive bulk strings of 1 to 999 bytes, as a fast path for long arrays. Each string takes one 8-byte
+     * read, which covers its trailing CR LF and the next header. Other values, and the frame's last value, use the
+     * general path.
      */
     private void skipShortBulkStrings(ByteBuf in, int start) {
         int limit = Math.min(in.writerIndex() - start, maxFrameBytes) - Long.BYTES;
@@ -219,8 +220,8 @@ public final class ReplyReader {
     }
 
     /**
-     * Returns the index of the next CR LF, or a negative value if it has not arrived. A Redis error may contain a lone
-     * CR or LF.
+     * Returns the index of the next CR LF, or a negative value if it has not arrived. A lone CR or LF does not end the
+     * line, because a Redis error can contain one.
      */
     private int lineEnd(ByteBuf in, int from) {
         int frameRemaining = maxFrameBytes - parsedBytes;

@@ -83,7 +83,7 @@ public final class Request {
 
     /** Undoes {@link #discardLargeOffsets}. The frame must still be valid. */
     public void restoreOffsets() {
-        if (hasArguments()) {
+        if (hasOffsets()) {
             return;
         }
         bounds = new int[2 * argumentCount];
@@ -100,7 +100,7 @@ public final class Request {
     }
 
     /** Returns whether the arguments are accessible; see {@link #discardLargeOffsets}. */
-    public boolean hasArguments() {
+    public boolean hasOffsets() {
         return bounds.length > 0;
     }
 

@@ -26,7 +26,7 @@ public final class ValueParser {
     /** An aggregate that is being filled. */
     private record OpenAggregate(List<Value> values, long size) {}
 
-    /** A copy of the frame. One large read costs much less than many small ones. */
+    /** A copy of the frame. Copying the ByteBuf once is much cheaper than reading it byte by byte. */
     private final byte[] in;
 
     private int position;

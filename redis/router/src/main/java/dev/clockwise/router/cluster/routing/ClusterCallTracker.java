@@ -108,6 +108,9 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         @Nullable
         RedirectState state;
 
+        /**
+         * Whether a later call on one of the same keys may have been executed, so that this call must not be resent.
+         */
         boolean overtaken;
 
         /** The keys of the call; empty until {@link #readKeys} has run. */
@@ -136,7 +139,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         protected void onReply(ByteBuf reply) {
             inFlight--;
             Redirect redirect = Redirect.parse(reply);
-            if (redirect == null && parkBehindWrite()) {
+            if (redirect == null && tryParkBehindWrite()) {
                 reply.release();
             } else if (redirect == null
                     || (redirect.isWriteRejection() && scripts.mayHavePublished(command.spec(), requestFrame()))) {
@@ -144,7 +147,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                 finish(reply);
             } else {
                 reply.release();
-                if (!park(redirects.nextState(state, redirect, node))) {
+                if (!tryPark(redirects.nextState(state, redirect, node))) {
                     giveUp(redirect);
                 }
             }
@@ -155,7 +158,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         protected void onFailure(Failure failure) {
             inFlight--;
             Redirect redirect = Redirect.fromFailure(failure, isReadOnly());
-            if (redirect == null || !park(redirects.nextState(state, redirect, node))) {
+            if (redirect == null || !tryPark(redirects.nextState(state, redirect, node))) {
                 if (failure.kind() == Failure.Kind.UNKNOWN) {
                     markEarlierCallsOvertaken();
                 }
@@ -178,12 +181,12 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             return !asking && super.isAbandoned();
         }
 
-        private boolean parkBehindWrite() {
+        private boolean tryParkBehindWrite() {
             if (parked.isEmpty() || !isReadOnly()) {
                 return false;
             }
             readKeys();
-            return park(parked.stream()
+            return tryPark(parked.stream()
                     .filter(this::mustFollow)
                     .map(SlotCall::state)
                     .filter(earlier -> earlier.last().kind() == Redirect.Kind.DOWN)
@@ -191,7 +194,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                     .orElse(null));
         }
 
-        private boolean park(@Nullable RedirectState next) {
+        private boolean tryPark(@Nullable RedirectState next) {
             state = next;
             if (state == null || command.pending().isDropped()) {
                 return false;

@@ -61,7 +61,7 @@ public final class ClusterPlanner extends RoutePlanner {
         if (!areInOneGroup(request, routes)) {
             throw new RefusedException("CROSSSLOT keys of '" + spec.name() + "' are in several slots ("
                     + CrossNodeErrors.listKeys(request, keys(), key -> " in " + slot(request, key))
-                    + "): give them the same {tag}, or send a command for each");
+                    + "): give them the same {tag}, or send one command per slot");
         }
     }
 
@@ -100,8 +100,8 @@ public final class ClusterPlanner extends RoutePlanner {
     }
 
     /**
-     * Returns true, because cluster nodes keep no keys of slots that have moved away, and the keys of an importing slot
-     * must be listed.
+     * Returns true, because SCAN and KEYS need no filtering in Redis Cluster. A node keeps no keys of slots that have
+     * moved away, and the keys of a slot that it is importing must be listed.
      */
     @Override
     public boolean isListed(Node node, byte[] key) {

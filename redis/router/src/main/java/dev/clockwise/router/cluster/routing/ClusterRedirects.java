@@ -21,21 +21,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterRedirects implements RedirectPolicy {
 
-    /** Blocking time after which a command's redirect count and timeout are reset. */
+    /** If a command was blocked on a node for longer than this, its redirect count and redirect timeout are reset. */
     private static final long RESET_AFTER_BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The time that the router needs to detect that a node has left the cluster. */
     private static final long TOPOLOGY_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Maximum gap between two redirected WATCH transactions for the second to count as a retry of the first. */
+    /**
+     * If a transaction with WATCH fails with {@code DOWN} within this time of the client's previous redirected one,
+     * both share one timeout. Any other redirect starts a new timeout.
+     */
     private static final long MAX_RETRY_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The redirects on a client's dedicated connection, which carries one command at a time. */
-    private static final class History implements ClientContext.Attachment {
+    private static final class RedirectHistory implements ClientContext.Attachment {
         private long commandSequence;
         private @Nullable RedirectState commandState;
 
-        /** The redirects of watched transactions since the last EXEC that ran. */
+        /**
+         * The redirect state of the client's transactions with WATCH. Carried over only by {@code DOWN} errors within
+         * {@link #MAX_RETRY_GAP_NANOS}, and cleared when an EXEC is not redirected.
+         */
         private @Nullable RedirectState watchState;
 
         private long watchRedirectedAtNanos;
@@ -52,7 +58,7 @@ final class ClusterRedirects implements RedirectPolicy {
     /** Returns the state after one more redirect, or null if the call has timed out. */
     @Nullable
     RedirectState nextState(@Nullable RedirectState previous, Redirect redirect, Node from) {
-        Node target = refreshAndResolveTarget(redirect, from);
+        Node target = reportAndResolveTarget(redirect, from);
         long nowNanos = loop.nanoTime();
         long sinceNanos = previous == null ? nowNanos : previous.sinceNanos();
         long failoverNanos = cluster.failoverWait().toNanos();
@@ -64,8 +70,11 @@ final class ClusterRedirects implements RedirectPolicy {
                 : new RedirectState(sinceNanos, previous == null ? 1 : previous.count() + 1, redirect, target);
     }
 
-    /** Triggers a topology refresh, and returns the redirect's target node if it is known. */
-    private @Nullable Node refreshAndResolveTarget(Redirect redirect, Node from) {
+    /**
+     * Reports a redirect to the topology source if it suggests that the topology is outdated. Returns the redirect's
+     * target node, or null if the redirect names no known primary.
+     */
+    private @Nullable Node reportAndResolveTarget(Redirect redirect, Node from) {
         Node target = redirect.hasTarget() ? cluster.primaryAt(redirect.address(), from) : null;
         if (redirect.kind() == Redirect.Kind.DOWN) {
             cluster.stalled(null);
@@ -101,7 +110,7 @@ final class ClusterRedirects implements RedirectPolicy {
 
     @Override
     public boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
-        History history = historyOf(command.client());
+        RedirectHistory history = historyOf(command.client());
         history.commandState =
                 nextState(blockedNanos > RESET_AFTER_BLOCKED_NANOS ? null : stateOf(command), redirect, from);
         history.commandSequence = command.sequence();
@@ -110,7 +119,7 @@ final class ClusterRedirects implements RedirectPolicy {
 
     @Override
     public boolean scheduleClientRetry(ClientContext client, Redirect redirect, Node from, Runnable reply) {
-        History history = historyOf(client);
+        RedirectHistory history = historyOf(client);
         boolean consecutive = redirect.kind() == Redirect.Kind.DOWN
                 && loop.nanoTime() - history.watchRedirectedAtNanos < MAX_RETRY_GAP_NANOS;
         history.watchRedirectedAtNanos = loop.nanoTime();
@@ -145,12 +154,12 @@ final class ClusterRedirects implements RedirectPolicy {
         return cluster.failoverWait();
     }
 
-    private static History historyOf(ClientContext client) {
-        return client.attachment(History.class, unused -> new History());
+    private static RedirectHistory historyOf(ClientContext client) {
+        return client.attachment(RedirectHistory.class, unused -> new RedirectHistory());
     }
 
     private static @Nullable RedirectState stateOf(Command command) {
-        History history = historyOf(command.client());
+        RedirectHistory history = historyOf(command.client());
         return history.commandSequence == command.sequence() ? history.commandState : null;
     }
 

@@ -32,7 +32,7 @@ public final class ConfigCommands {
     /** Secrets are hidden, because a node's password would let a client bypass the router. */
     private static final Pattern SECRET = Pattern.compile(".*(pass|password|auth|secret|token)");
 
-    private static final int MAX_LISTED = 3;
+    private static final int MAX_LISTED_DIFFERENCES = 3;
 
     /** Settings that describe the router and override the nodes' values. */
     private static final Map<String, String> ROUTER_SETTINGS = Map.of("databases", "1", "cluster-enabled", "no");
@@ -56,15 +56,16 @@ public final class ConfigCommands {
 
     /** Merges successful CONFIG GET replies, or returns an error if the nodes differ. */
     static ByteBuf mergeGetReplies(RoutePlan plan, ByteBuf[] replies, ClientContext client) {
-        List<Map<String, String>> nodes =
+        List<Map<String, String>> settingsByNode =
                 Arrays.stream(replies).map(ConfigCommands::parseSettings).toList();
         List<String> differences = new ArrayList<>();
-        for (String name : nodes.stream()
+        for (String name : settingsByNode.stream()
                 .flatMap(node -> node.keySet().stream())
                 .distinct()
                 .toList()) {
-            for (int i = 1; i < nodes.size(); i++) {
-                if (!Objects.equals(nodes.get(0).get(name), nodes.get(i).get(name))) {
+            for (int i = 1; i < settingsByNode.size(); i++) {
+                if (!Objects.equals(
+                        settingsByNode.get(0).get(name), settingsByNode.get(i).get(name))) {
                     differences.add(Failure.sanitize(name) + " ("
                             + plan.parts().get(0).node().id() + " and "
                             + plan.parts().get(i).node().id() + ")");
@@ -74,10 +75,10 @@ public final class ConfigCommands {
         }
         if (!differences.isEmpty()) {
             return client.session()
-                    .encodeError("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED)
+                    .encodeError("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED_DIFFERENCES)
                             + ": set the same value on all nodes, or query each node directly");
         }
-        return reply(nodes.get(0), client);
+        return reply(settingsByNode.get(0), client);
     }
 
     private static ByteBuf reply(Map<String, String> settings, ClientContext client) {

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class InfoMerger {
 
-    /** The sections whose numbers describe one server, even if all nodes happen to agree. */
+    /**
+     * The sections whose numbers describe a single server. A number that has no merge rule is omitted, even if all
+     * nodes report the same value.
+     */
     private static final Set<String> PER_SERVER_SECTIONS = Set.of("# Clients", "# Memory", "# Stats", "# CPU");
 
     private static final Pattern SUM_FIELDS = Pattern.compile(

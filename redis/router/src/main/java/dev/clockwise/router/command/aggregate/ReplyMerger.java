@@ -67,7 +67,10 @@ public final class ReplyMerger {
         return null;
     }
 
-    /** Returns a node's error. For a write, appends the number of nodes that succeeded. */
+    /**
+     * Returns a node's error. For a write that partly succeeded, appends the number of nodes or slots on which it
+     * succeeded.
+     */
     private static ByteBuf partialFailure(
             CommandSpec spec, RoutePlan plan, ByteBuf[] replies, ByteBuf error, ClientContext client) {
         long succeeded = Arrays.stream(replies).filter(reply -> !isError(reply)).count();

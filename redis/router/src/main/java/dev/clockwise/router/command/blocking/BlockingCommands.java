@@ -94,7 +94,8 @@ public final class BlockingCommands {
         BlockedCall call = blockedCalls.get(client);
         if (call != null && !call.unblockRequested) {
             call.unblockRequested = true;
-            // Unblock as soon as the command is sent, because an element that arrives in the meantime may be lost.
+            // Unblock as soon as the command is sent. The client may have disconnected completely, and an element that
+            // the command pops while it stays blocked would then be lost.
             CompletableFuture<?> unused =
                     call.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(call)), 1));
         }
@@ -137,15 +138,15 @@ public final class BlockingCommands {
      * Unblocks commands on one node. Retries until all have completed, because a command may not have reached the node
      * yet, or the node may be busy.
      */
-    private void unblock(List<BlockedCall> moved, int attempt) {
-        moved.removeIf(call -> call.completed || call.connection.isClosed());
-        if (moved.isEmpty()) {
+    private void unblock(List<BlockedCall> calls, int attempt) {
+        calls.removeIf(call -> call.completed || call.connection.isClosed());
+        if (calls.isEmpty()) {
             return;
         }
         CompletableFuture<?> unused = DedicatedConnection.unblock(
-                        loop, moved.stream().map(call -> call.connection).toList())
+                        loop, calls.stream().map(call -> call.connection).toList())
                 .whenComplete((done, error) ->
-                        loop.schedule(UNBLOCK_BACKOFF.delayNanos(attempt), () -> unblock(moved, attempt + 1)));
+                        loop.schedule(UNBLOCK_BACKOFF.delayNanos(attempt), () -> unblock(calls, attempt + 1)));
     }
 
     /** A command that is blocked on one node. */

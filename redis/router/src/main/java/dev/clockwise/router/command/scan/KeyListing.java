@@ -103,11 +103,14 @@ public final class KeyListing {
     }
 
     static ByteBuf cursorTooLarge(ClientContext client, long cursor) {
-        return client.encode(out -> out.error(
-                "ERR the cursor of a node is too large to be passed on (was " + Long.toUnsignedString(cursor) + ")"));
+        return client.encode(out -> out.error("ERR a node returned the scan cursor " + Long.toUnsignedString(cursor)
+                + ", which is too large for the router to encode"));
     }
 
-    /** Returns the cursor number of the topology's first node. It is positive and identical in all routers. */
+    /**
+     * Returns the number that identifies the topology's first node in a SCAN cursor. The number is positive and
+     * identical in all routers.
+     */
     private int nodeNumberBase(RoutePlanner planner) {
         if (cachedVersion != planner.table().version()) {
             cachedVersion = planner.table().version();
@@ -167,26 +170,26 @@ public final class KeyListing {
     public void randomKey(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         planner.holdDuringCutover();
-        List<KeySearch> nodes = planner.nodesWithAllKeys().stream()
+        List<KeySearch> searches = planner.nodesWithAllKeys().stream()
                 .map(node -> new KeySearch(node, ScanCursor.ofKeys(), backend.scanner(command.client(), node)))
                 .toList();
         command.session().pauseUntilReplied();
-        List<CompletableFuture<Value>> candidates = nodes.stream()
+        List<CompletableFuture<Value>> candidates = searches.stream()
                 .map(node -> NodeClient.over(call -> backend.sendRead(command, node.node(), call))
                         .execute("RANDOMKEY"))
                 .toList();
         CompletableFuture<?> unused = Futures.allOf(candidates).whenComplete((done, error) -> {
             List<Value> found = new ArrayList<>();
             List<KeySearch> inconclusive = new ArrayList<>();
-            for (int i = 0; i < nodes.size(); i++) {
+            for (int i = 0; i < searches.size(); i++) {
                 Value key = candidates
                         .get(i)
                         .exceptionally(failed -> new Value.Nothing())
                         .join();
-                if (isVisible(planner, nodes.get(i).node(), key)) {
+                if (isVisible(planner, searches.get(i).node(), key)) {
                     found.add(key);
                 } else if (key instanceof Value.Text) {
-                    inconclusive.add(nodes.get(i));
+                    inconclusive.add(searches.get(i));
                 }
             }
             if (found.isEmpty() && error != null) {
@@ -199,15 +202,15 @@ public final class KeyListing {
     }
 
     /** Replies with one of the keys found, or continues scanning the first remaining node. */
-    private void chooseOrSearch(Command command, RoutePlanner planner, List<Value> found, List<KeySearch> nodes) {
+    private void chooseOrSearch(Command command, RoutePlanner planner, List<Value> found, List<KeySearch> searches) {
         if (!found.isEmpty()) {
             Value.Text key =
                     (Value.Text) found.get(command.session().loop().random().nextInt(found.size()));
             command.reply(out -> out.bulkString(key.bytes()));
-        } else if (nodes.isEmpty() || command.session().isClosed()) {
+        } else if (searches.isEmpty() || command.session().isClosed()) {
             command.reply(RespWriter::nullValue);
         } else {
-            KeySearch first = nodes.get(0);
+            KeySearch first = searches.get(0);
             CompletableFuture<?> unused = first.scanner()
                     .apply(first.cursor())
                     .thenAccept(page -> {
@@ -218,7 +221,7 @@ public final class KeyListing {
                                 command,
                                 planner,
                                 keys,
-                                nodes.subList(first.cursor().hasNext() ? 0 : 1, nodes.size()));
+                                searches.subList(first.cursor().hasNext() ? 0 : 1, searches.size()));
                     })
                     .exceptionally(error -> {
                         command.pending()

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ExecCall extends RelayedCall {
-    static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
+    static final String DISCARDED_ERROR = "EXECABORT Transaction discarded because of previous errors.";
 
     private final ClientContext client;
     private final RedirectPolicy redirects;
@@ -47,7 +47,7 @@ final class ExecCall extends RelayedCall {
     private boolean hasScript;
 
     /** The indexes of HSCAN, SSCAN and ZSCAN among the queued commands. */
-    private final BitSet scans = new BitSet(0);
+    private final BitSet scanIndexes = new BitSet(0);
 
     /**
      * The first error that the node returned while queuing. The router has already replied QUEUED, so it reports the
@@ -58,7 +58,7 @@ final class ExecCall extends RelayedCall {
     /** Whether the node accepted MULTI. If not, it executed the commands individually. */
     private boolean multiAccepted;
 
-    /** Sends the transaction again after a redirect; null if it was watched or cannot be redirected. */
+    /** Sends the transaction again after a redirect; null if the transaction uses WATCH or cannot be redirected. */
     private final @Nullable Runnable resend;
 
     /** Receives the reply instead of the client if the transaction is split; otherwise null. */
@@ -80,13 +80,13 @@ final class ExecCall extends RelayedCall {
         this.partConsumer = partConsumer;
     }
 
-    /** Returns the EXEC of a transaction at one node. */
+    /** Creates the EXEC call for a transaction that runs on one node. */
     static ExecCall forSingleNode(
             Command command, DedicatedConnection connection, RedirectPolicy redirects, @Nullable Runnable resend) {
         return new ExecCall(command, connection, redirects, resend, null);
     }
 
-    /** Returns one EXEC of a split transaction, which is never sent again. */
+    /** Creates the EXEC call for one part of a split transaction. Such a call is never retried. */
     static ExecCall forSplitPart(Command command, DedicatedConnection connection, Consumer<ByteBuf> onReply) {
         return new ExecCall(command, connection, RedirectPolicy.NONE, null, onReply);
     }
@@ -98,7 +98,7 @@ final class ExecCall extends RelayedCall {
             QueuedCommand queuedCommand = commands.get(i);
             hasScript |= queuedCommand.spec().isScript();
             if (queuedCommand.spec().routingMode() == RoutingMode.ELEMENT_SCAN) {
-                scans.set(i);
+                scanIndexes.set(i);
                 ByteBuf frame =
                         ElementScans.withServerCursor(connection.node(), Unpooled.wrappedBuffer(queuedCommand.frame()));
                 commands.set(i, QueuedCommand.of(frame, queuedCommand.spec(), queuedCommand.keys()));
@@ -152,15 +152,15 @@ final class ExecCall extends RelayedCall {
         } else if (handleRedirect(reply)) {
             reply.release();
         } else if (!firstError.isEmpty()
-                && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+                && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED_ERROR)) {
             reply.release();
-            completeWithError(DISCARDED + " " + firstError);
+            completeWithError(DISCARDED_ERROR + " " + firstError);
         } else if (partConsumer != null) {
             partConsumer.accept(withClientCursors(reply));
-        } else if (scans.isEmpty()) {
+        } else if (scanIndexes.isEmpty()) {
             super.onReply(reply);
         } else {
-            pending.complete(() -> ElementScans.withClientCursor(client, connection.node(), reply, scans));
+            pending.complete(() -> ElementScans.withClientCursor(client, connection.node(), reply, scanIndexes));
             reply.release();
         }
     }
@@ -168,9 +168,9 @@ final class ExecCall extends RelayedCall {
     /** Rewrites the scan cursors in a reply, taking ownership of the buffer. */
     private ByteBuf withClientCursors(ByteBuf reply) {
         try {
-            return scans.isEmpty()
+            return scanIndexes.isEmpty()
                     ? reply.retain()
-                    : ElementScans.withClientCursor(client, connection.node(), reply, scans);
+                    : ElementScans.withClientCursor(client, connection.node(), reply, scanIndexes);
         } catch (RuntimeException e) {
             return client.session().encodeError(PendingReply.UNEXPECTED_REPLY_ERROR);
         } finally {
@@ -179,8 +179,8 @@ final class ExecCall extends RelayedCall {
     }
 
     /**
-     * Handles a redirect of EXEC or of a queued command, in which case nothing was executed. Returns whether there was
-     * one.
+     * Handles a redirect of EXEC or of a queued command, in which case nothing was executed. Returns whether the
+     * transaction was redirected.
      */
     private boolean handleRedirect(ByteBuf reply) {
         Redirect redirect = firstError.isEmpty() ? redirects.parse(reply) : redirects.parse(firstError);
@@ -189,7 +189,7 @@ final class ExecCall extends RelayedCall {
             return false;
         }
         if (!scheduleRetry(redirect)) {
-            pending.completeWithError(DISCARDED + " " + redirect.clientError());
+            pending.completeWithError(DISCARDED_ERROR + " " + redirect.clientError());
         }
         return true;
     }
@@ -211,7 +211,8 @@ final class ExecCall extends RelayedCall {
             return;
         }
         recordError(failure.error());
-        completeWithError(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + firstError);
+        completeWithError(
+                failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED_ERROR + " " + firstError);
     }
 
     private static boolean mayContainError(ByteBuf reply) {

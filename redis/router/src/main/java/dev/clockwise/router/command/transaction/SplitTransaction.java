@@ -146,7 +146,7 @@ final class SplitTransaction {
         }
         String cause = reply.toString(StandardCharsets.UTF_8)
                 .substring(1)
-                .replace(ExecCall.DISCARDED, "")
+                .replace(ExecCall.DISCARDED_ERROR, "")
                 .strip();
         return client.session()
                 .encodeError("ERR this command's node discarded its part of a split transaction, but other"

@@ -59,7 +59,7 @@ public final class Transaction {
     private @Nullable Node node;
 
     /** The connection on which WATCH was sent, or that is being opened for WATCH or EXEC. */
-    private @Nullable DedicatedConnection pinned;
+    private @Nullable DedicatedConnection pinnedConnection;
 
     /** The latest topology version under which the watch was valid. */
     private long watchVersion;
@@ -79,7 +79,7 @@ public final class Transaction {
     private final boolean maySplit;
 
     /** The connections that are being opened for the EXEC of a split transaction. */
-    private final Map<Node, DedicatedConnection> opening = new LinkedHashMap<>();
+    private final Map<Node, DedicatedConnection> openingConnections = new LinkedHashMap<>();
 
     public Transaction(ClientContext client, boolean maySplit) {
         this.client = client;
@@ -105,9 +105,9 @@ public final class Transaction {
     }
 
     public void onTableChanged(RoutePlanner planner) {
-        closeOpening();
+        closeOpeningConnections();
         node = null;
-        DedicatedConnection connection = pinned;
+        DedicatedConnection connection = pinnedConnection;
         if (connection == null) {
             return;
         }
@@ -158,7 +158,7 @@ public final class Transaction {
 
     private void watch(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
-        Node target = nodeIncluding(planner, command);
+        Node target = resolveCommonNode(planner, command);
         if (target == null) {
             command.reply("OK");
             return;
@@ -170,16 +170,17 @@ public final class Transaction {
         client.session().pauseUntilReplied();
         connection.watch(
                 command,
-                reply -> skipWatch(command, backend, backend.redirects().parse(reply), connection.node()),
-                failure ->
-                        skipWatch(command, backend, backend.redirects().fromFailure(failure, true), connection.node()));
+                reply -> handleWatchRedirect(
+                        command, backend, backend.redirects().parse(reply), connection.node()),
+                failure -> handleWatchRedirect(
+                        command, backend, backend.redirects().fromFailure(failure, true), connection.node()));
     }
 
     /**
      * Treats a redirected WATCH as if the key were modified. Returns false if the client must receive the error
      * instead.
      */
-    private boolean skipWatch(Command command, Backend backend, @Nullable Redirect redirect, Node from) {
+    private boolean handleWatchRedirect(Command command, Backend backend, @Nullable Redirect redirect, Node from) {
         if (redirect == null) {
             return false;
         }
@@ -197,7 +198,7 @@ public final class Transaction {
         if (isSplittable(planner)) {
             requireRoutable(planner, command);
         } else {
-            target = nodeIncluding(planner, command);
+            target = resolveCommonNode(planner, command);
         }
         backend.checkLimits(command);
         int firstKeyIndex = keys.size();
@@ -231,8 +232,9 @@ public final class Transaction {
             default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
         };
         if (!allowed) {
-            throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: "
-                    + spec.routingMode().description() + ", and a transaction has one node");
+            throw new RefusedException("ERR command '" + spec.name()
+                    + "' is not allowed in a transaction, which runs on a single node (routing of this command: "
+                    + spec.routingMode().description() + ")");
         }
     }
 
@@ -246,7 +248,7 @@ public final class Transaction {
     }
 
     /** Returns the node that owns both the transaction's keys and the keys of the given command. */
-    private @Nullable Node nodeIncluding(RoutePlanner planner, Command command) {
+    private @Nullable Node resolveCommonNode(RoutePlanner planner, Command command) {
         if (!keys.isEmpty() && !planner.runsOnAnyNode(command.spec())) {
             planner.requireCompatible(keys.get(0), command.spec(), command.request());
         }
@@ -265,12 +267,15 @@ public final class Transaction {
         }
     }
 
-    /** Returns a connection that is ready or has failed. While it connects, the request is held, because its keys may move. */
+    /**
+     * Returns a connection that is ready or has failed. If the connection is still being opened, throws
+     * {@link HeldException}, so that the command is routed again afterward; its keys may move in the meantime.
+     */
     private DedicatedConnection acquireConnection(Node target) {
-        if (pinned == null) {
-            pinned = DedicatedConnection.borrow(client.session(), target);
+        if (pinnedConnection == null) {
+            pinnedConnection = DedicatedConnection.borrow(client.session(), target);
         }
-        DedicatedConnection connection = pinned;
+        DedicatedConnection connection = pinnedConnection;
         holdWhileConnecting(List.of(connection));
         return connection;
     }
@@ -299,7 +304,7 @@ public final class Transaction {
             }
             Node target = aborted ? null : resolveNode(planner);
             if (aborted) {
-                command.pending().completeWithError(ExecCall.DISCARDED);
+                command.pending().completeWithError(ExecCall.DISCARDED_ERROR);
             } else if (keysMoved && watching) {
                 command.reply(RespWriter::nullArray);
             } else if (keysMoved) {
@@ -315,7 +320,7 @@ public final class Transaction {
                 send(acquireConnection(planner.anyNode()), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().completeWithError(ExecCall.DISCARDED + " " + refused.error());
+            command.pending().completeWithError(ExecCall.DISCARDED_ERROR + " " + refused.error());
         }
         reset();
     }
@@ -325,22 +330,22 @@ public final class Transaction {
         Node first = Objects.requireNonNull(backend.planner().transactionNode(keys.subList(0, 1)));
         SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
         for (Node target : split.nodes()) {
-            DedicatedConnection connection =
-                    opening.computeIfAbsent(target, absent -> DedicatedConnection.borrow(client.session(), target));
+            DedicatedConnection connection = openingConnections.computeIfAbsent(
+                    target, absent -> DedicatedConnection.borrow(client.session(), target));
             if (connection.isClosed()) {
                 // Sending on the closed connection produces the same error as for a single-node transaction.
-                opening.remove(target);
+                openingConnections.remove(target);
                 send(connection, exec, backend);
                 return;
             }
         }
-        holdWhileConnecting(opening.values());
-        submit(exec, backend, split.toParts(exec, target -> Objects.requireNonNull(opening.remove(target))));
+        holdWhileConnecting(openingConnections.values());
+        submit(exec, backend, split.toParts(exec, target -> Objects.requireNonNull(openingConnections.remove(target))));
     }
 
-    private void closeOpening() {
-        opening.values().forEach(DedicatedConnection::close);
-        opening.clear();
+    private void closeOpeningConnections() {
+        openingConnections.values().forEach(DedicatedConnection::close);
+        openingConnections.clear();
     }
 
     /** Sends the whole transaction to one node. */
@@ -350,7 +355,7 @@ public final class Transaction {
                 connection,
                 backend.redirects(),
                 watching || !backend.redirects().mayRetry() ? null : retryAction(exec));
-        pinned = null;
+        pinnedConnection = null;
         submit(exec, backend, List.of(call.toPart(queued)));
     }
 
@@ -390,7 +395,7 @@ public final class Transaction {
     /** Discards the queued commands and any watch. */
     public void reset() {
         unpin();
-        closeOpening();
+        closeOpeningConnections();
         open = false;
         watching = false;
         aborted = false;
@@ -407,8 +412,8 @@ public final class Transaction {
 
     /** Cancels the watch on the node and releases the connection. */
     private void unpin(Runnable callback) {
-        DedicatedConnection connection = pinned;
-        pinned = null;
+        DedicatedConnection connection = pinnedConnection;
+        pinnedConnection = null;
         if (connection != null && watching) {
             connection.unwatch(callback);
             return;
@@ -421,18 +426,18 @@ public final class Transaction {
 
     /** Applies the client's new RESP version to the connection that holds its watch. */
     public void switchProtocol(int protocol) {
-        if (pinned != null) {
-            pinned.switchProtocol(protocol);
+        if (pinnedConnection != null) {
+            pinnedConnection.switchProtocol(protocol);
         }
     }
 
     /** Releases all resources after the client has disconnected. */
     public void close() {
-        closeOpening();
+        closeOpeningConnections();
         queued = new ArrayList<>();
         keys = new ArrayList<>();
-        if (pinned != null) {
-            pinned.abort();
+        if (pinnedConnection != null) {
+            pinnedConnection.abort();
         }
     }
 }

@@ -79,10 +79,10 @@ final class PendingCopies implements Replicator.Callback {
     @Override
     public void onFailed(String reason) {
         error = isRead
-                ? "TRYAGAIN the replicas did not confirm this read (" + reason + "): read again"
+                ? "TRYAGAIN the replicas did not confirm this read (" + reason + "): retry the read"
                 : Failure.Kind.UNKNOWN.code()
                         + " the command may have been executed, but the replicas did not confirm it (" + reason
-                        + "): read the key before you send it again";
+                        + "): read the key before you resend the command";
         onCopied(0);
     }
 }

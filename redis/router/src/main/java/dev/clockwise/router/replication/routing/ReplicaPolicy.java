@@ -74,7 +74,8 @@ public final class ReplicaPolicy implements KeyPolicy {
                         HealthCause.NO_IN_SYNC_COPY,
                         Node.NONE,
                         nodeDownError(membership, primary)
-                                + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back; if all have restarted, run clockwise recover");
+                                + ", and no other in-sync copy of this key is reachable: nothing was sent; bring"
+                                + " one of the key's nodes back; if all have restarted, run clockwise recover");
     }
 
     private String noInSyncCopyError(Membership membership, ReplicaSet replicaSet) {
@@ -103,7 +104,8 @@ public final class ReplicaPolicy implements KeyPolicy {
                     HealthCause.NODE_DOWN,
                     unreachable.node(),
                     nodeDownError(membership, unreachable)
-                            + ", and it holds this key and has not been failed over: nothing was sent; see the router's log");
+                            + " and has not been failed over, so its copy of this key cannot be updated: nothing"
+                            + " was sent; see the router's log");
         }
         if (replicaSet.awaitsPromotion() && membership.isAwaitingFailover()) {
             return HELD;

@@ -118,7 +118,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     /** Schedules replication for the command that is sent next on the shared connections. */
     private void replicateKeys(Command command, List<byte[]> keys, IntFunction<Node> nodeOfKey) {
         if (!keys.isEmpty()) {
-            PendingCopies copies = awaitCopies(command, keys.size());
+            PendingCopies copies = newPendingCopies(command, keys.size());
             for (int i = 0; i < keys.size(); i++) {
                 replicator.copyPipelined(
                         command.session().connection(nodeOfKey.apply(i)), membership, keys.get(i), copies);
@@ -126,7 +126,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         }
     }
 
-    private PendingCopies awaitCopies(Command command, int expected) {
+    private PendingCopies newPendingCopies(Command command, int expected) {
         return new PendingCopies(
                 replicator,
                 command,
@@ -159,7 +159,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
             return undeclared -> {};
         }
         NodeConnection connection = command.session().connection(node);
-        PendingCopies copies = awaitCopies(command, keys.size() + 1);
+        PendingCopies copies = newPendingCopies(command, keys.size() + 1);
         keys.forEach(key -> replicator.copyPipelined(connection, membership, key, copies));
         Replicator.WriteContext context = replicator.recordVersion(connection, membership);
         return undeclared -> {

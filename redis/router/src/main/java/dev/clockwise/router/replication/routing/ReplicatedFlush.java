@@ -46,7 +46,7 @@ final class ReplicatedFlush implements Replicator.Callback {
     private ScanCursor cursor = ScanCursor.ofKeys();
     private boolean secondScan;
 
-    /** The pending copies and replies of the current page. */
+    /** The number of copies and replies that are still pending for the current page. */
     private int outstanding;
 
     private @Nullable String problem;
@@ -89,14 +89,14 @@ final class ReplicatedFlush implements Replicator.Callback {
         }
         if (problem != null) {
             command.pending()
-                    .completeWithError(Failure.Kind.UNKNOWN.code() + " some keys may be left (" + problem
-                            + "): send the command again");
+                    .completeWithError(Failure.Kind.UNKNOWN.code() + " some keys might not have been deleted ("
+                            + problem + "): send the command again");
         } else if (nodes.isEmpty()) {
             command.reply("OK");
         } else {
             NodeConnection connection = command.session().connection(nodes.getFirst());
             outstanding = 1;
-            await(NodeClient.over(connection)
+            trackReply(NodeClient.over(connection)
                     .execute(cursor.nextCommand(KEYS_PER_PAGE))
                     .thenCompose(page -> delete(connection, cursor.advance(page))));
         }
@@ -131,7 +131,7 @@ final class ReplicatedFlush implements Replicator.Callback {
                 : NodeClient.over(connection).execute(arguments);
     }
 
-    private void await(CompletableFuture<Value> reply) {
+    private void trackReply(CompletableFuture<Value> reply) {
         CompletableFuture<?> unused = reply.whenComplete((done, failure) -> {
             if (failure == null) {
                 onCopied(0);

@@ -83,9 +83,8 @@ public final class ReplicatedScripts {
         String name = command.spec().name();
         if (name.equals("fcall") && !warnedOfFunctions) {
             warnedOfFunctions = true;
-            LOG.warn(
-                    "a client uses FCALL: only the keys that a function declares are replicated, so declare all that it"
-                            + " writes, or use EVAL");
+            LOG.warn("a client uses FCALL, and only a function's declared keys are replicated: declare"
+                    + " every key that the function writes, or use EVAL");
         }
         if (command.scriptsResolved() || !(name.startsWith("evalsha") || name.equals("script|exists"))) {
             return;
@@ -199,8 +198,8 @@ public final class ReplicatedScripts {
             return ScriptWrapper.unwrap(reply, written);
         }
         reply.release();
-        String message = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
-                + " not replicated: let it return less, or raise -Xmx, and run clockwise audit --repair";
+        String message = "the reply of a script was too large for the router, so any undeclared keys that the script"
+                + " wrote are not replicated: return less data or raise -Xmx, then run clockwise audit --repair";
         warn(message);
         return client.session().encodeError(Failure.Kind.UNKNOWN.code() + " " + message);
     }

@@ -77,7 +77,7 @@ final class ScriptCall extends RelayedCall {
     private void replyWithError(String error) {
         Request request = command.request();
         if (!error.startsWith("-ERR Error compiling script")
-                || !request.hasArguments()
+                || !request.hasOffsets()
                 || command.spec().name().startsWith("evalsha")) {
             super.onReply(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
             return;
