@@ -180,7 +180,7 @@ class DiffCommandTest {
         assertThat(differing("diff", left, "--owners", owners(python)).lines())
                 .contains(
                         "cause           dialect: uhashring on the left, pymemcache on the right",
-                        "                with that changed, all 3,000 keys tried have the same node");
+                        "                with that changed, all 3,000 sample keys have the same owner on both sides");
         Path few = folder.resolve("few.tsv");
         Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
         assertThat(differing("diff", left, "--owners", few.toString()).lines())
@@ -194,7 +194,7 @@ class DiffCommandTest {
         String right = document("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::server);
         CommandRun run = CommandRun.of("diff", left, right);
         assertThat(run.code()).isZero();
-        assertThat(run.lines()).contains("Identical: every key has the same node (exact)");
+        assertThat(run.lines()).contains("Identical: both sides agree on the owner of every key (exact)");
     }
 
     @Test

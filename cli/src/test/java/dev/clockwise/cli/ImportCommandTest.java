@@ -53,8 +53,7 @@ class ImportCommandTest {
         assertThat(run.err().lines())
                 .containsExactly(
                         EXAMPLE + ":7: warning: \"auto_eject_hosts: true\" was ignored: while a server is ejected,"
-                                + " twemproxy redistributes its keys to the others; for a cache, see \"policy:"
-                                + " reroute\" in docs/reference/configuration.md",
+                                + " twemproxy redistributes its keys to the others; for a cache, see docs/reference/configuration.md#reroute",
                         EXAMPLE + ":2: note: ignored settings with no known effect on key placement: listen (line"
                                 + " 3), redis (line 11), server_failure_limit (line 9), server_retry_timeout (line"
                                 + " 8), timeout (line 10)");

@@ -114,7 +114,8 @@ class OversizedInputTest {
     @Tag("exhaustive")
     void ownersFileIsReadInBoundedMemory() throws Exception {
         String owners = write("owners.tsv", "", 6_000_000, i -> "session:of:a:user:" + i + "\tp\n", "");
-        assertThat(run(0, "diff", oneNode(), "--owners", owners)).contains("Identical: 6,000,000 keys");
+        assertThat(run(0, "diff", oneNode(), "--owners", owners))
+                .contains("Identical: both sides agree on the owners of 6,000,000 keys");
         String swapped = write("swapped.tsv", "", 2_000_000, i -> "p\tkey:" + i + "\n", "");
         assertThat(run(2, "diff", oneNode(), "--owners", swapped)).contains("more than 10,000 owners");
     }

@@ -474,7 +474,7 @@ class PlanCommandTest {
         assertThat(run.lines())
                 .startsWith(
                         sessions + " (epoch 1, 3 nodes) → after the change (epoch 2, 3 nodes)",
-                        "  the topology: rule twemproxy-ketama → rendezvous",
+                        "  topology changed: rule twemproxy-ketama → rendezvous",
                         "  note: removed the \"name\" field from 3 nodes, because the rendezvous"
                                 + " placement does not use it",
                         "  note: removed the \"order\" field from 3 nodes, because the rendezvous"
@@ -514,7 +514,7 @@ class PlanCommandTest {
         CommandRun tokens = CommandRun.of("plan", "-t", adopted, "--placement", "tokens", "--add", "session-4");
         assertThat(tokens.lines())
                 .contains(
-                        "  the topology: rule custom-ring → tokens",
+                        "  topology changed: rule custom-ring → tokens",
                         "  session-4 joined",
                         "  the planner assigned new tokens to 3 nodes");
         CommandRun slots =
@@ -536,12 +536,12 @@ class PlanCommandTest {
                 "{ dialect: twemproxy-ketama, hash: md5 }");
         assertThat(run.lines())
                 .contains(
-                        "  the topology: rule twemproxy-ketama with hashTag: \"{}\" → twemproxy-ketama with hash: md5");
+                        "  topology changed: rule twemproxy-ketama with hashTag: \"{}\" → twemproxy-ketama with hash: md5");
         CommandRun same = CommandRun.of("plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "ring");
         assertThat(same.lines()).contains("  the topologies are identical");
         CommandRun points = CommandRun.of(
                 "plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "{ type: ring, points: 320 }");
-        assertThat(points.lines()).contains("  the topology: rule ring with points: 160 → ring with points: 320");
+        assertThat(points.lines()).contains("  topology changed: rule ring with points: 160 → ring with points: 320");
     }
 
     @Test

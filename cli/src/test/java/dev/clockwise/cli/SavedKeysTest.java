@@ -100,7 +100,7 @@ class SavedKeysTest {
 
     private static void assertIdentical(CommandRun diff) {
         assertThat(diff.err()).isEmpty();
-        assertThat(diff.text()).contains("Identical: 40 keys");
+        assertThat(diff.text()).contains("Identical: both sides agree on the owners of 40 keys");
         assertThat(diff.code()).isZero();
     }
 
@@ -182,7 +182,8 @@ class SavedKeysTest {
                 .isEqualTo(keys.stream()
                         .map(key -> key + "\t" + RING.owner(key).id() + "\n")
                         .collect(Collectors.joining()));
-        assertThat(run("diff RING --raw --owners -", owner.out()).text()).contains("Identical: 6 keys");
+        assertThat(run("diff RING --raw --owners -", owner.out()).text())
+                .contains("Identical: both sides agree on the owners of 6 keys");
     }
 
     static Stream<String> ownersFromSpreadsheets() {
@@ -203,7 +204,7 @@ class SavedKeysTest {
     @ValueSource(strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard"})
     void aHeaderRowOfOwnersIsSkippedWithAWarning(String header) {
         CommandRun diff = run("diff RING --owners -", header + "\n" + OWNERS);
-        assertThat(diff.text()).contains("Identical: 40 keys");
+        assertThat(diff.text()).contains("Identical: both sides agree on the owners of 40 keys");
         assertThat(diff.err()).contains("as a header row");
     }
 

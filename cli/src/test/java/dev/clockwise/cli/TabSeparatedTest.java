@@ -77,7 +77,7 @@ class TabSeparatedTest {
             CommandRun owner = random.nextBoolean() ? CommandRun.of(words) : CommandRun.atTerminal(words);
             assertThat(owner.lines()).hasSize(200).allMatch(line -> line.matches("([^\t=\"][^\t]*)?\t[^\t=\"][^\t]*"));
             CommandRun diff = CommandRun.withInput(owner.out(), "diff", topology, "--owners", "-");
-            assertThat(diff.text()).contains("Identical: 200 keys");
+            assertThat(diff.text()).contains("Identical: both sides agree on the owners of 200 keys");
             assertThat(diff.err()).isEmpty();
         });
     }
@@ -87,7 +87,7 @@ class TabSeparatedTest {
         Path one = Files.writeString(folder.resolve("one.yaml"), "clockwise: 1\nnodes: [{ id: 'v,w' }]\n");
         assertThat(CommandRun.withInput("k\tv,w\n".getBytes(UTF_8), "diff", one.toString(), "--owners", "-")
                         .text())
-                .contains("Identical: 1 key");
+                .contains("Identical: both sides agree on the owners of 1 key");
     }
 
     @Test

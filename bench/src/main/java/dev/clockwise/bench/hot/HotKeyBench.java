@@ -7,7 +7,7 @@ import dev.clockwise.bench.limits.LoadGenerator;
 import dev.clockwise.bench.limits.RouterProcess;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.server.hot.HotKeyDetector;
 import dev.clockwise.testkit.RedisServer;
@@ -195,7 +195,7 @@ public final class HotKeyBench {
             long start = System.nanoTime();
             for (int i = 0; i < samples; i++) {
                 byte[] key = keys[random.nextInt(keys.length)].clone();
-                detector.add(key, KeySamples.Access.CACHEABLE, placement.owner(key), Sampler.MEAN_INTERVAL);
+                detector.add(key, KeySampleSink.Access.CACHEABLE, placement.owner(key), Sampler.MEAN_INTERVAL);
             }
             nanosPerCommand[round] = (double) (System.nanoTime() - start) / samples / Sampler.MEAN_INTERVAL;
         }

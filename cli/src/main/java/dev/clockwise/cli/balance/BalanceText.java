@@ -28,8 +28,8 @@ final class BalanceText {
 
     private static TextTable table(BalanceReport report) {
         TextTable table = report.keyCounts() == null
-                ? new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
-                : new TextTable("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
+                ? new TextTable("NODE", ">WEIGHT", ">SHARE", ">TARGET", ">RATIO", "")
+                : new TextTable("NODE", ">WEIGHT", ">SHARE", ">TARGET", ">RATIO", ">KEYS", "");
         double largest = report.shares().nodes().stream()
                 .mapToDouble(nodeShare -> nodeShare.share().toDouble())
                 .reduce(1e-9, Math::max);

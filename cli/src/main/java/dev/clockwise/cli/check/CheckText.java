@@ -117,7 +117,7 @@ final class CheckText {
     }
 
     private void printHeavyKeys(String heading, AccessLogReport accessLog, List<HeavyKey> heavyKeys, long maxError) {
-        TextTable table = new TextTable(heading, ">ACCESSES", ">PART", "WHERE");
+        TextTable table = new TextTable(heading, ">ACCESSES", ">SHARE", "WHERE");
         for (HeavyKey heavyKey : heavyKeys) {
             byte[] bytes = heavyKey.key().leadingBytes();
             String key = bytes.length == 0 ? "\"\"" : Formatting.key(bytes, 0, bytes.length);

@@ -32,7 +32,7 @@ final class KeyCheck implements Check {
                 FindingName.NO_HOT_KEY_STRATEGY,
                 "hot keys were not measured; one hot key can overload its node",
                 null,
-                "a measurement",
+                "an access log should be analyzed",
                 "run clockwise check " + input.topologyArguments()
                         + " --keys FILE with an access log, one key per line");
     }

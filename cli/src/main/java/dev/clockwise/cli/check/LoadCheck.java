@@ -18,7 +18,7 @@ final class LoadCheck implements Check {
                     FindingName.NO_LOAD_CHECK,
                     "no load measurement was given for epoch " + epoch,
                     epoch,
-                    "a measurement after each change",
+                    "load should be measured after each change",
                     "measure each node's load and run clockwise check " + input.topologyArguments()
                             + " --load ID=VALUE,…"));
         }

@@ -56,7 +56,7 @@ final class RedundancyCheck implements Check {
                 FindingName.ONE_COPY,
                 "1 copy of each key: losing a node loses up to " + Formatting.percent(largest) + " of the keys",
                 1,
-                "at least 2 copies of data that cannot be reloaded",
+                "at least 2 copies, unless the data can be reloaded",
                 "accept this finding for a cache, or enable replication with clockwise move --replicas 2");
     }
 

@@ -234,7 +234,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         }
 
         String explainRendezvous(ComparisonRow row) {
-            return "lookups are fast enough with " + activeNodeCount() + " nodes (up to "
+            return "lookups are fast enough with " + activeNodeCount() + " nodes (the recommended maximum is "
                     + thresholds.maxRendezvousNodes() + "); " + compareWithCurrent(row);
         }
 

@@ -50,7 +50,8 @@ public final class CompareCommand extends ReportCommand {
     @Option(
             names = "--remove",
             paramLabel = "ID",
-            description = "The node to remove (default: each node in turn, showing the mean and the largest movement).")
+            description =
+                    "The node to remove (default: each node in turn, showing the mean and the maximum movement movement).")
     private @Nullable String removed;
 
     @Option(

@@ -68,7 +68,7 @@ final class CompareText {
     private String describeRemovals() {
         boolean sampled = report.rows().stream().anyMatch(row -> isSampled(row.removals()));
         return "each node in turn" + (sampled ? " (a sample of nodes if marked °)" : "")
-                + ", showing the mean and the largest";
+                + ", showing the mean and the maximum movement";
     }
 
     private PanelTable<ComparisonRow> buildTable() {

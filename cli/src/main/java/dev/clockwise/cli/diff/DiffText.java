@@ -98,8 +98,8 @@ final class DiffText {
         Difference exact = diff.exact();
         if (diff.isIdentical()) {
             return exact != null
-                    ? "Identical: every key has the same node (exact)"
-                    : "Identical: " + describeKeyCounts(true) + " have the same node (counted)";
+                    ? "Identical: both sides agree on the owner of every key (exact)"
+                    : "Identical: both sides agree on the owners of " + describeKeyCounts(true) + " (counted)";
         }
         if (exact == null) {
             return "They differ: " + describeKeyCounts(false) + " (counted)";
@@ -186,6 +186,6 @@ final class DiffText {
                 + (cause.exact()
                         ? "both sides are identical (exact)"
                         : "all " + Formatting.count(cause.rest().denominator().longValueExact())
-                                + " keys tried have the same node");
+                                + " sample keys have the same owner on both sides");
     }
 }

@@ -201,8 +201,8 @@ final class MoveText {
     void printProblem(MoveOutcome outcome, TopologyLocation location, NodeTlsOptions tlsOptions) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
-            terminal.warn("Do not delete anything yet. For the recovery steps, see the section \"A new server"
-                    + " has lost its keys\" in docs/guides/failures.md.");
+            terminal.warn("Do not delete anything yet. For the recovery steps, see the section "
+                    + "\"A new server has lost its keys\" in docs/guides/failures.md.");
         } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.status()) {

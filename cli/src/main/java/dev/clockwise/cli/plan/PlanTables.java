@@ -63,7 +63,8 @@ final class PlanTables {
     static String copiesSummary(CopyChange change) {
         CopyMovement copies = change.movement();
         return copies.created().toPercent(1) + " created, " + copies.kept().toPercent(1) + " kept, "
-                + copies.dropped().toPercent(1) + " dropped (" + change.method() + "; one copy of every key is 100 %)";
+                + copies.dropped().toPercent(1) + " dropped (" + change.method()
+                + "; as a percentage of the number of keys)";
     }
 
     static TextTable copiesTable(CopyChange change) {

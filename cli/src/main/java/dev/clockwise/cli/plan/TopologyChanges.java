@@ -198,7 +198,7 @@ final class TopologyChanges {
     }
 
     private String describe(Change change) {
-        String subject = change.subject() == null ? "the topology" : Formatting.truncate(change.subject(), 60);
+        String subject = change.subject() == null ? "topology changed" : Formatting.truncate(change.subject(), 60);
         return switch (change.attribute()) {
             case "joined", "left" -> subject + " " + change.attribute();
             case "points" -> subject + ": " + pointFieldName(after.rule()) + " changed";

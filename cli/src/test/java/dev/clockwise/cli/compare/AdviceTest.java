@@ -72,7 +72,9 @@ class AdviceTest {
         Advice few = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
         assertThat(few.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
         assertThat(few.reason())
-                .contains("fast enough with 5 nodes (up to 5)", "1.000 (expected), while ring of 160 points has 1.");
+                .contains(
+                        "fast enough with 5 nodes (the recommended maximum is 5)",
+                        "1.000 (expected), while ring of 160 points has 1.");
         Advice many = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
         assertThat(many.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
         assertThat(many.reason()).contains("needs no stored map");

@@ -38,12 +38,11 @@ public record JumpRanking() implements Ranking {
     }
 
     /**
-     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, it takes the owner's index
-     * as the starting cell.
+     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, this class expects the owner's index in the {@code cell} argument.
      */
     private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
         @Override
-        public int numberAt(int first, int step) {
+        public int nodeIndexAt(int first, int step) {
             return (first + step) % nodeCount;
         }
 
@@ -55,7 +54,9 @@ public record JumpRanking() implements Ranking {
         @Override
         public int[] rank(long position, byte[] key, int offset, int length, int count) {
             int first = first(position);
-            return IntStream.range(0, count).map(rank -> numberAt(first, rank)).toArray();
+            return IntStream.range(0, count)
+                    .map(rank -> nodeIndexAt(first, rank))
+                    .toArray();
         }
     }
 }

@@ -101,7 +101,7 @@ public final class LabelTemplate {
      */
     public static LabelTemplate firstOf(String... templates) {
         if (templates.length == 0) {
-            throw new IllegalArgumentException("label must have at least one alternative, such as {id}#{i}");
+            throw new IllegalArgumentException("the label option must contain at least one template, such as {id}#{i}");
         }
         return new LabelTemplate(List.of(templates));
     }

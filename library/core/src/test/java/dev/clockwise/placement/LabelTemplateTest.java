@@ -153,7 +153,7 @@ class LabelTemplateTest {
                         "label alternative \"{i}{id}\" is unreachable because \"{id}\" matches every node");
         assertThatIllegalArgumentException()
                 .isThrownBy(LabelTemplate::firstOf)
-                .withMessageStartingWith("label must have at least one alternative");
+                .withMessageStartingWith("the label option must contain at least one template");
     }
 
     @Test

@@ -138,7 +138,7 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         private int guid(Node node) {
             String guid = node.attribute("guid");
             if (guid == null) {
-                throw missingAttribute(node, "guid", "guid", "none");
+                throw missingAttribute(node, "guid", "a guid attribute", "none");
             }
             byte[] bytes = guid.getBytes(StandardCharsets.UTF_8);
             return (int) HashFunction.XXH32.number(bytes, 0, bytes.length);

@@ -92,7 +92,7 @@ final class HashMapOrder {
         throw new RefusedNodeException(
                 node,
                 "socket",
-                "socket of node " + node.quotedId()
+                "the socket attribute of node " + node.quotedId()
                         + " must be an IPv4 address, or unresolved, as in host/10.0.0.1:80 or host/<unresolved>:80 (was \""
                         + text
                         + "\"): correct it; nothing was built");

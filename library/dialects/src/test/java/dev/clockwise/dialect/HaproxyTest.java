@@ -58,7 +58,7 @@ class HaproxyTest {
     void rejectsNodeWithoutHashKeyAttribute() {
         refuses(CONSISTENT, Node.of("a"), "must have an \"order\" or \"serverId\" attribute");
         refuses(CONSISTENT, listed("a", 0).withAttribute("serverId", "0"), "must be an integer from 1");
-        refuses(rule("haproxy-consistent", "hashKey", "guid"), listed("a", 0), "must have guid");
+        refuses(rule("haproxy-consistent", "hashKey", "guid"), listed("a", 0), "must have a guid attribute");
         refuses(rule("haproxy-consistent", "hashKey", "addr"), listed("a", 0), "must have an IPv4 address");
         refuses(rule("haproxy-consistent", "hashKey", "addr-port"), listed("10.0.0.1", 0), "must have a port");
         refuses(CONSISTENT, listed("a", 0).withWeight("1.5"), "must be a whole number");

@@ -171,8 +171,7 @@ final class TwemproxyImporter {
             pool.warn(
                     value.location(),
                     "\"auto_eject_hosts: true\" was ignored: while a server is ejected, twemproxy"
-                            + " redistributes its keys to the others; for a cache, see \"policy: reroute\" in"
-                            + " docs/reference/configuration.md");
+                            + " redistributes its keys to the others; for a cache, see docs/reference/configuration.md#reroute");
         } else {
             pool.ignore(value.location(), "auto_eject_hosts");
         }

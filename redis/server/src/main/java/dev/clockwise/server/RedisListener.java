@@ -6,7 +6,7 @@ import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.ClientAcceptor;
@@ -129,7 +129,7 @@ public final class RedisListener implements AutoCloseable {
                 threads.loops(),
                 options.fleet(),
                 options.rerouteTtl(),
-                detect ? hotKeys : KeySamples.NONE,
+                detect ? hotKeys : KeySampleSink.NONE,
                 options.hotKeys().nearCache());
         try {
             if (detect) {

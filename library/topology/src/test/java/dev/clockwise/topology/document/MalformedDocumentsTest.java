@@ -110,7 +110,7 @@ class MalformedDocumentsTest {
         assertThat(refused(new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0})).startsWith("topology.yaml:1:1: ");
         DocumentException half = catchThrowableOfType(
                 DocumentException.class, () -> TopologyDocument.parse("clockwise: 1 # \ud83d", NAME));
-        assertThat(half).hasMessageContaining("(was U+D83D)");
+        assertThat(half).hasMessageContaining("contains the character U+D83D");
     }
 
     @Test

@@ -98,9 +98,10 @@ public final class Repair {
                     .filter(router -> router.version() != version)
                     .findFirst()
                     .ifPresent(router -> {
-                        throw new MoveException("router " + router.router() + " serves version " + router.version()
-                                + ", and the topology has version " + version
-                                + ": name the file or store that it follows, or wait until it has this version");
+                        throw new MoveException(
+                                "router " + router.router() + " serves version " + router.version()
+                                        + ", and the topology has version " + version
+                                        + ": specify the topology file or store that the router uses, or wait until the router has this version");
                     });
         }
     }

@@ -99,7 +99,7 @@ final class AtomicMigration {
     /** Migrates one range. With a rate limit, the range is cut to about one second's worth of keys. */
     private void moveRange(ClusterMember source, ClusterMember target, List<Integer> slots) {
         throttle.await();
-        if (throttle.isStopped()) {
+        if (throttle.pollStopped()) {
             return;
         }
         long[] counts = Database.totalCounts(
@@ -125,7 +125,7 @@ final class AtomicMigration {
                 .orElse(Map.of());
         if (Set.of("success", "completed").contains(field(last, "state"))) {
             throttle.recordProgress(size, keys);
-        } else if (!throttle.isStopped()) {
+        } else if (!throttle.pollStopped()) {
             String reason = field(last, valkey ? "message" : "last_error");
             throw ClusterClient.failure(
                     source.server() + " could not migrate slots to " + target.server(),
@@ -142,7 +142,7 @@ final class AtomicMigration {
         int cancels = 0;
         while (isBusy(node)) {
             found = true;
-            if (throttle.isStopped()) {
+            if (throttle.pollStopped()) {
                 if (++cancels > MAX_CANCEL_ATTEMPTS) {
                     throw MoveException.retryable(node.server() + " has not canceled its migration");
                 }

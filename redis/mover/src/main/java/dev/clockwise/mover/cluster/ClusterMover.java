@@ -210,7 +210,7 @@ public final class ClusterMover {
                     ? 0
                     : idleRounds; // closing one of many open slots counts as progress
         } else if (snapshot.primaries().stream().noneMatch(atomicMigration::awaitIdle)) {
-            return throttle.isStopped() ? Optional.of(Status.CANCELLED) : advance(snapshot);
+            return throttle.pollStopped() ? Optional.of(Status.CANCELLED) : advance(snapshot);
         }
         return Optional.empty();
     }

@@ -44,7 +44,7 @@ final class KeyMigration {
         KeySender sender = new KeySender(cluster, source, target);
         for (int i = 0; i < batch.size(); i++) {
             throttle.await();
-            if (throttle.isStopped()) {
+            if (throttle.pollStopped()) {
                 return;
             }
             int slot = batch.get(i);

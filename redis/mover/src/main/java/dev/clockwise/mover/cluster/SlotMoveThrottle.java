@@ -62,12 +62,12 @@ final class SlotMoveThrottle {
         stopped = true;
     }
 
-    /** Returns the stop flag. Unlike {@link #isStopped}, does not poll the servers for a cancel request. */
+    /** Returns the stop flag. Unlike {@link #pollStopped}, does not poll the servers for a cancel request. */
     boolean wasStopped() {
         return stopped;
     }
 
-    boolean isStopped() {
+    boolean pollStopped() {
         if (!stopped && clock.nanoTime() - lastCancelCheckNanos > CANCEL_CHECK_INTERVAL_NANOS) {
             lastCancelCheckNanos = clock.nanoTime();
             if (cancelled.getAsBoolean()) {
@@ -86,7 +86,7 @@ final class SlotMoveThrottle {
 
     /** Waits until the rates allow more work, or the move is stopped. */
     void await() {
-        while (nextFreeNanos - clock.nanoTime() > 0 && !isStopped()) {
+        while (nextFreeNanos - clock.nanoTime() > 0 && !pollStopped()) {
             sleepOneInterval();
         }
         nextFreeNanos = clock.nanoTime()

@@ -219,9 +219,9 @@ class CopierTest extends TwoServers {
         run(atTarget, "DEL k");
         assertThat(failure(replacing.compare())).hasMessageContainingAll("from " + oldServer, "at " + newServer);
         assertThat(failure(new CopyConnection(nodes.newClient(next), new AbortSignal()).execute("RESTORE")))
-                .hasMessageContaining("RESTORE failed at " + newServer);
+                .hasMessageContaining("RESTORE failed on " + newServer);
         assertThat(failure(nodes.newClient(next).execute("RESTORE")))
-                .hasMessageContaining("RESTORE failed at " + newServer);
+                .hasMessageContaining("RESTORE failed on " + newServer);
     }
 
     @Test

@@ -19,10 +19,10 @@ public final class Sampler {
 
     private final FleetLoop loop;
 
-    private final KeySamples samples;
+    private final KeySampleSink samples;
     private int countdown = MEAN_INTERVAL;
 
-    public Sampler(FleetLoop loop, KeySamples samples) {
+    public Sampler(FleetLoop loop, KeySampleSink samples) {
         this.loop = loop;
 
         this.samples = samples;
@@ -41,17 +41,17 @@ public final class Sampler {
      */
     private void sample(RoutePlanner planner, CommandSpec spec, Request request) {
         countdown = MEAN_INTERVAL;
-        if (samples == KeySamples.NONE) {
+        if (samples == KeySampleSink.NONE) {
             return;
         }
         RandomGenerator random = loop.random();
         countdown = random.nextInt(1, 2 * MEAN_INTERVAL);
         List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
-        KeySamples.Access access = spec.kind() != CommandKind.READ
-                ? KeySamples.Access.WRITE
+        KeySampleSink.Access access = spec.kind() != CommandKind.READ
+                ? KeySampleSink.Access.WRITE
                 : CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
-                        ? KeySamples.Access.CACHEABLE
-                        : KeySamples.Access.READ;
+                        ? KeySampleSink.Access.CACHEABLE
+                        : KeySampleSink.Access.READ;
         for (byte[] key : keys) {
             Node node = planner.selectReadNode(key);
             samples.add(key, access, node.isNone() ? RoutePlanner.ownerOf(planner.table(), key) : node, MEAN_INTERVAL);

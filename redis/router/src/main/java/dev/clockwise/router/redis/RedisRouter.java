@@ -10,7 +10,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
@@ -50,7 +50,7 @@ public final class RedisRouter implements AutoCloseable {
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration fallbackTtl) {
-        this(source, environment, options, fallbackTtl, KeySamples.NONE, null);
+        this(source, environment, options, fallbackTtl, KeySampleSink.NONE, null);
     }
 
     /**
@@ -64,7 +64,7 @@ public final class RedisRouter implements AutoCloseable {
             Environment environment,
             FleetOptions options,
             Duration fallbackTtl,
-            KeySamples samples,
+            KeySampleSink samples,
             @Nullable NearCacheOptions nearCacheOptions) {
         ReroutePolicy reroutePolicy =
                 new ReroutePolicy(fallbackTtl, environment.loops().get(0).ticker());

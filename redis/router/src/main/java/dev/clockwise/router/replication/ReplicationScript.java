@@ -71,7 +71,7 @@ public final class ReplicationScript {
     }
 
     /**
-     * Records the SHA of a client script's wrapped form for other routers. Runs in order with other calls on the
+     * Maps a client script's SHA to the SHA of its replication wrapper, so that other routers can look it up. Runs in order with other calls on the
      * connection.
      */
     public static CompletableFuture<Value> registerScript(NodeClient client, String sha, String wrappedSha) {
@@ -105,8 +105,8 @@ public final class ReplicationScript {
      * Stores an incarnation unless the server has one for its current run id. Returns the current and the previous
      * incarnation.
      */
-    static CompletableFuture<Value> claim(NodeClient client, String incarnation, String published) {
-        return evalUnversioned(client, "claim", incarnation, published);
+    static CompletableFuture<Value> claim(NodeClient client, String incarnation, String publishedIncarnation) {
+        return evalUnversioned(client, "claim", incarnation, publishedIncarnation);
     }
 
     private static CompletableFuture<Value> evalUnversioned(NodeClient client, String... arguments) {

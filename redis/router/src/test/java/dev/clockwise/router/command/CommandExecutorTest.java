@@ -15,7 +15,7 @@ import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.redis.RedisRouter;
@@ -252,7 +252,7 @@ class CommandExecutorTest {
                                             CommandDiscovery.start(loop),
                                             new ClientRegistry(),
                                             fleet.router().fleet().waits(),
-                                            KeySamples.NONE))
+                                            KeySampleSink.NONE))
                             .open(Limits.DEFAULT, replies))
                     .get();
             loop.eventLoop()

@@ -6,7 +6,7 @@ import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.MemoryBudget;
@@ -34,7 +34,7 @@ final class TestListener implements AutoCloseable {
     private final Channel channel;
 
     TestListener(TopologySource source, FleetOptions options, Duration standInLife, @Nullable NearCacheOptions near) {
-        router = new RedisRouter(source, loops, options, standInLife, KeySamples.NONE, near);
+        router = new RedisRouter(source, loops, options, standInLife, KeySampleSink.NONE, near);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
                 .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))

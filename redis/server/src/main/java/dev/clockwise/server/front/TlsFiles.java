@@ -112,13 +112,13 @@ public final class TlsFiles {
 
     private static byte[] readFile(Path file) throws IOException {
         try {
-            if (Files.size(file) > MAX_FILE_BYTES) {
-                throw new IOException(file + " must be at most " + MAX_FILE_BYTES + " bytes: specify a PEM file");
+            if (Files.size(file) <= MAX_FILE_BYTES) {
+                return Files.readAllBytes(file);
             }
-            return Files.readAllBytes(file);
         } catch (IOException e) {
             throw new IOException(
                     file + " cannot be read (" + e.getClass().getSimpleName() + "): specify a readable PEM file", e);
         }
+        throw new IOException(file + " must be at most " + MAX_FILE_BYTES + " bytes: specify a PEM file");
     }
 }

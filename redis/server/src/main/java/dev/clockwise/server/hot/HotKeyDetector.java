@@ -2,7 +2,7 @@ package dev.clockwise.server.hot;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.redis.RedisRouter;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * or at 100 per second if that is at least 10 % of the router's load. It stops being hot after five seconds below half
  * the threshold. Thread-safe.
  */
-public final class HotKeyDetector implements KeySamples {
+public final class HotKeyDetector implements KeySampleSink {
 
     /** How long samples are retained. */
     public static final Duration WINDOW = Duration.ofSeconds(10);

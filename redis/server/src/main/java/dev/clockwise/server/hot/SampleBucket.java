@@ -1,6 +1,6 @@
 package dev.clockwise.server.hot;
 
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,7 +19,7 @@ final class SampleBucket {
     private static final int FREQUENCY_DIVISOR = 1000;
 
     /** A sketch item: a key, the type of access, and the node that served it. */
-    record KeyAccess(SampledKey key, KeySamples.Access access, String node) {}
+    record KeyAccess(SampledKey key, KeySampleSink.Access access, String node) {}
 
     final long startNanos;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.Sampler;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,7 @@ class HotKeyDetectorTest {
     private final HotKeyDetector hot = new HotKeyDetector(() -> now);
 
     /** Sends commands at a rate for some quarters of a second, and reviews after each. */
-    private void send(int rate, int quarters, Supplier<String> keys, Supplier<KeySamples.Access> access) {
+    private void send(int rate, int quarters, Supplier<String> keys, Supplier<KeySampleSink.Access> access) {
         for (int quarter = 0; quarter < quarters; quarter++) {
             long start = now;
             for (int i = 0; i < rate / 4; i++) {
@@ -46,7 +46,7 @@ class HotKeyDetectorTest {
     }
 
     private void read(int rate, int quarters, Supplier<String> keys) {
-        send(rate, quarters, keys, () -> KeySamples.Access.CACHEABLE);
+        send(rate, quarters, keys, () -> KeySampleSink.Access.CACHEABLE);
     }
 
     private Supplier<String> star(double part) {
@@ -104,7 +104,11 @@ class HotKeyDetectorTest {
     @Test
     void aKeyThatIsWrittenOftenOrIsVeryLongNeedsSubKeys() {
         String longKey = "x".repeat(10_000);
-        send(50_000, 8, star(0.5), () -> random.nextBoolean() ? KeySamples.Access.WRITE : KeySamples.Access.CACHEABLE);
+        send(
+                50_000,
+                8,
+                star(0.5),
+                () -> random.nextBoolean() ? KeySampleSink.Access.WRITE : KeySampleSink.Access.CACHEABLE);
         read(50_000, 4, () -> longKey);
 
         assertThat(hot.busiest(2)).extracting(KeyLoad::remedy).containsOnly(KeyLoad.Remedy.SUB_KEYS);

@@ -4,10 +4,10 @@ import dev.clockwise.Node;
 
 /** Receives sampled keys for hot key detection. Called from all event loops, and must not block. */
 @FunctionalInterface
-public interface KeySamples {
+public interface KeySampleSink {
 
     /** Discards all samples. */
-    KeySamples NONE = (key, access, node, commands) -> {};
+    KeySampleSink NONE = (key, access, node, commands) -> {};
 
     /** How a command uses its key. */
     enum Access {
