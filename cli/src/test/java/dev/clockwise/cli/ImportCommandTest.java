@@ -337,6 +337,6 @@ class ImportCommandTest {
                 "import",
                 file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
         assertThat(run.code()).isEqualTo(code);
-        assertThat(run.err().contains(":5: warning: redis_db: 3")).isEqualTo(code == 1);
+        assertThat(run.err().contains(":5: warning: \"redis_db: 3\"")).isEqualTo(code == 1);
     }
 }

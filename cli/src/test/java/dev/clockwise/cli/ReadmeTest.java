@@ -139,7 +139,7 @@ class ReadmeTest {
                 ModuloRule.NATIVE,
                 "`modulo`");
         String line = text().replace('\n', ' ');
-        String exceptions = line.substring(line.indexOf("Three placements do not"), line.indexOf("A planner may move"));
+        String exceptions = line.substring(line.indexOf("have exceptions."), line.indexOf("A planner may move"));
         List<Node> nodes =
                 IntStream.range(0, 12).mapToObj(i -> Node.of("n" + i)).toList();
         names.forEach((rule, name) -> {

@@ -52,8 +52,8 @@ class TopologyOptionsTest {
         assertThat(refusalOf("nginx")).contains("(was \"nginx\"): try nginx-consistent or nginx-hash; see docs/");
         assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose a supported one; see docs/");
         assertThat(refusalOf("{ type: nginx-hash }"))
-                .isEqualTo("--placement: type of placement must be a native placement type (was nginx-hash): write"
-                        + " dialect: nginx-hash");
+                .isEqualTo(
+                        "--placement: type of placement must be a native placement type (was nginx-hash): write \"dialect: nginx-hash\"");
         assertThat(refusalOf("{ dialect: twemproxy-ketam }"))
                 .isEqualTo("--placement: dialect must be the name of a dialect (was twemproxy-ketam): write"
                         + " twemproxy-ketama");

@@ -53,7 +53,7 @@ public final class RouterProcess implements AutoCloseable {
             line = stdout.readLine();
         }
         if (line == null) {
-            throw new IOException(launcher + " up exited during startup");
+            throw new IOException(launcher + " up (the router) exited during startup");
         }
         port = Integer.parseInt(line.substring(READY_LINE_PREFIX.length()).replaceFirst("[^0-9].*", ""));
     }

@@ -120,7 +120,7 @@ public final class ReplicationStatus {
                                     + Formatting.truncate(current.id(), 60)
                                     + (previous.incarnation().equals(current.incarnation())
                                             ? " is "
-                                            : " has a new incarnation, and is ")
+                                            : " was restarted, flushed or replaced, and is ")
                                     + describe(current)));
         }
         return lines;

@@ -62,9 +62,9 @@ public final class TopologyOptions {
     @Option(
             names = PLACEMENT,
             paramLabel = "TYPE",
-            description = "Placement for --nodes, such as \"{ type: slots, bits: 18 }\". Without options, the name of"
-                    + " a type or dialect is enough, such as slots or twemproxy-ketama (default ring). The type"
-                    + " \"lesson\" is the ring from the web page's tutorial. With plan -t, sets the new placement.")
+            description =
+                    "Placement for --nodes, such as \"{ type: slots, bits: 18 }\". For the default settings of a type or dialect, give only its name, such as slots or twemproxy-ketama (default ring). The type"
+                            + " \"lesson\" is the ring from the web page's tutorial. With plan -t, sets the new placement.")
     private @Nullable String placement;
 
     /** Returns whether any of these options was specified. */

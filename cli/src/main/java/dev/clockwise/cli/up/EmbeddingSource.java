@@ -257,8 +257,8 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     private void replace(Revision before, Revision next) throws IOException {
         FileStore.refuseConfigMap(path);
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
-            throw new IOException("their addresses must be written to the topology file: make the file and its"
-                    + " directory writable, or serve a copy");
+            throw new IOException("the server addresses must be written to the topology file: make the file and its"
+                    + " directory writable, or start the router with a writable copy");
         }
         Path backup = CommentBackup.create(path, before.version());
         try {

@@ -105,8 +105,9 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Store each key on N nodes. All nodes must be embedded; a server that dies is restarted and"
-                    + " resynced. For other nodes, use clockwise move --replicas N.")
+            description =
+                    "Store each key on N nodes. Applies only to servers that this command starts; a server that dies is restarted and"
+                            + " resynced. For external servers, use clockwise move --replicas N.")
     private @Nullable String replicas;
 
     @Option(

@@ -200,7 +200,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
             var unused = source.watch(this);
             write(5, 65);
-            assertThat(problems.take()).hasMessageContaining("at most 64 embedded nodes are supported (was 65)");
+            assertThat(problems.take())
+                    .hasMessageContaining("at most 64 embedded nodes are supported, but the topology has 65");
             write(1, 1);
             assertThat(problems.take()).hasMessageContaining("epoch must not decrease");
             assertThat(source.current().topology()).isEqualTo(told.take());

@@ -12,8 +12,7 @@ import java.util.stream.IntStream;
  * Ownership by weighted rendezvous hashing. A position belongs to the highest-ranked node, and its preference list
  * follows the ranking, spread across zones.
  *
- * <p>A node's expected share is its weight divided by the total weight. Weighted scores use fixed-point logarithms,
- * whose rounding changes the owner of at most a fraction 2^-47 × total weight / smallest weight of the keys. This is
+ * <p>A node's expected share is its weight divided by the total weight. Weighted scores use fixed-point logarithms. The fraction of keys whose owner changes because of rounding is at most 2^-47 × (total weight / smallest weight). This is
  * because the owner changes only if the two best scores differ by less than the rounding error g. Scores are
  * exponentially distributed, so the probability of that is at most g × the sum of their rates. If all weights are
  * equal, no logarithms are needed and there is no error.

@@ -19,7 +19,8 @@ final class IntegerWeight {
                     node,
                     RefusedNodeException.WEIGHT,
                     "weight of node " + node.quotedId() + " must be a whole number, as the other system requires (was "
-                            + node.weight().toPlainString() + "): scale all weights up; nothing was built");
+                            + node.weight().toPlainString()
+                            + "): multiply all weights by the same factor; nothing was built");
         }
         return node.weight().longValueExact();
     }

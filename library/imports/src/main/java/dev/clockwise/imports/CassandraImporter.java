@@ -98,7 +98,7 @@ final class CassandraImporter {
         ConfigToken address = columns.get(0);
         int status = indexOfStatus(columns);
         if (status < 0 || columns.size() < status + 3) {
-            throw address.error("a row must have an address, a rack, Up or Down and a state, and end with a token (was "
+            throw address.error("a row must have an address, a rack, a status (Up or Down), a state and a token (was "
                     + Formatting.quoted(joinFrom(columns, 0)) + ")");
         }
         ConfigToken tokenColumn = columns.get(columns.size() - 1);

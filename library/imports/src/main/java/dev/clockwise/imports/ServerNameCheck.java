@@ -14,7 +14,7 @@ final class ServerNameCheck {
 
     private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
-    /** Matches a variable, template syntax, or a shell prompt attached to a file with no final newline. */
+    /** Matches a variable, template syntax, or a shell prompt that was pasted onto the end of the last line. */
     private static final Pattern PLACEHOLDER = Pattern.compile("[$]|\\{\\{|<%|#$");
 
     private static final Pattern PASTE_ARTIFACT = Pattern.compile("[\\p{Cf}\\p{Pi}\\p{Pf}]");

@@ -57,7 +57,7 @@ final class TopologyMismatchDetector {
                 continue;
             }
             Mismatch mismatch = new Mismatch(version, other.router(), other.version());
-            long elapsedSeconds = nowSeconds - firstSeenSeconds.computeIfAbsent(mismatch, absent -> nowSeconds);
+            long elapsedSeconds = nowSeconds - firstSeenSeconds.computeIfAbsent(mismatch, unused -> nowSeconds);
             if ((other.version() == version || elapsedSeconds >= GRACE_PERIOD_SECONDS) && reported.add(mismatch)) {
                 String description = other.version() == version
                         ? "serves a different topology with the same version " + version

@@ -90,7 +90,7 @@ public final class Spooky {
             state[i] += LittleEndian.longAt(last, i * Long.BYTES);
         }
         for (int round = 0; round < 3; round++) {
-            end(state);
+            finalMix(state);
         }
         return state[0];
     }
@@ -106,7 +106,7 @@ public final class Spooky {
         }
     }
 
-    private static void end(long[] state) {
+    private static void finalMix(long[] state) {
         for (int i = 0; i < WORDS; i++) {
             int rotated = (i + 1) % WORDS;
             int previous = (i + 11) % WORDS;

@@ -15,7 +15,7 @@ import java.util.zip.CRC32;
  * The complete content of a topology document: a topology, its version, and the state of any move (resharding) in
  * progress. Immutable.
  *
- * @param version increases with every publish, whereas the topology's epoch increases only when key ownership changes
+ * @param version increases with every publish, whereas the topology's epoch increases only when the placement changes
  * @param topology the topology that currently owns the keys
  * @param state the phase of the move, if any
  * @param next the topology after the move; present unless the state is {@code PLAIN}

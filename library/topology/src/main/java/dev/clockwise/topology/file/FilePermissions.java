@@ -22,7 +22,7 @@ public final class FilePermissions {
     /**
      * Copies the permissions of {@code from}, and its owner and group if permitted, to {@code to}, which must not be a
      * link. Does nothing on non-POSIX file systems or if {@code from} does not exist. A directory also gets execute
-     * permission for everyone who can read {@code from}.
+     * permission for everyone who can read {@code from}, and full access for its owner.
      *
      * @throws IOException if the permissions cannot be read or set
      */

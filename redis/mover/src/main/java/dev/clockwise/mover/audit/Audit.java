@@ -178,7 +178,7 @@ public final class Audit implements AutoCloseable {
         Map<String, Server> byRunId = new HashMap<>();
         for (Server candidate : all) {
             Server server =
-                    candidate.runId == null ? candidate : byRunId.computeIfAbsent(candidate.runId, absent -> candidate);
+                    candidate.runId == null ? candidate : byRunId.computeIfAbsent(candidate.runId, unused -> candidate);
             if (server.topologyNodes.isEmpty()) {
                 servers.add(server);
             }
@@ -249,7 +249,7 @@ public final class Audit implements AutoCloseable {
                 List<Server> holders = serversFor(key, false);
                 if (!holders.isEmpty() && !holders.contains(server) && recordStrayKey(server, key)) {
                     Server owner = serversFor(key, true).stream().findFirst().orElse(holders.get(0));
-                    byOwner.computeIfAbsent(owner, absent -> new ArrayList<>()).add(key);
+                    byOwner.computeIfAbsent(owner, unused -> new ArrayList<>()).add(key);
                 }
             }
             byOwner.forEach((owner, keys) -> {

@@ -68,7 +68,7 @@ final class ReplicaComparator {
             List<Server> servers = inSyncServers.apply(key);
             if (servers.size() > 1 && servers.contains(server) && !suspects.containsKey(new Value.Text(key))) {
                 byPrimary
-                        .computeIfAbsent(servers.get(0), absent -> new ArrayList<>())
+                        .computeIfAbsent(servers.get(0), unused -> new ArrayList<>())
                         .add(key);
             }
         }
@@ -133,7 +133,7 @@ final class ReplicaComparator {
         for (Value.Text key : keys) {
             inSyncServers
                     .apply(key.bytes())
-                    .forEach(server -> byServer.computeIfAbsent(server, absent -> new ArrayList<>())
+                    .forEach(server -> byServer.computeIfAbsent(server, unused -> new ArrayList<>())
                             .add(key.bytes()));
         }
         Map<Server, CompletableFuture<List<ValueDigest>>> reads = new HashMap<>();

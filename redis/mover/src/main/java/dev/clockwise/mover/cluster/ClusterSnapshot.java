@@ -99,12 +99,12 @@ public final class ClusterSnapshot {
     /** Returns the servers whose view of slot ownership differs from the owners' own claims. */
     public List<String> disagreeingServers() {
         return views.stream()
-                .filter(view -> !agrees(view))
+                .filter(view -> !agreesWith(view))
                 .map(view -> view.self().server())
                 .toList();
     }
 
-    private boolean agrees(ClusterView view) {
+    private boolean agreesWith(ClusterView view) {
         @Nullable String[] ids = new String[ClusterView.SLOTS];
         view.members().forEach(member -> slotsOf(member).forEach(slot -> ids[slot] = member.id()));
         return slots(slot -> !Objects.equals(

@@ -57,8 +57,8 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
                                         server, KeySnapshot.first(remaining, KeySnapshot.maxKeysFor(micros)), micros)
                                 .thenAccept(snapshots -> snapshots.forEach(snapshot -> {
                                     remaining.remove();
-                                    if (snapshot.big() != null) {
-                                        big.add(snapshot.big());
+                                    if (snapshot.bigKeyDetails() != null) {
+                                        big.add(snapshot.bigKeyDetails());
                                     }
                                 })))
                 .thenApply(ignored -> big);

@@ -49,7 +49,7 @@ final class BigKeyCopier {
         if (!isBig(key)) {
             unreported.add(bigKey);
         }
-        entries.computeIfAbsent(key, absent -> new Entry(bigKey)).bigKey = bigKey;
+        entries.computeIfAbsent(key, unused -> new Entry(bigKey)).bigKey = bigKey;
         stale.add(key);
     }
 
@@ -121,17 +121,19 @@ final class BigKeyCopier {
         big.attempts++;
         source.dirtyTracker().markClean(key);
         return KeySnapshot.readSize(source.server(), key).thenCompose(snapshot -> {
-            if (snapshot.big() == null || !usesSameCopyMethod(snapshot.big(), big.bigKey)) {
+            if (snapshot.bigKeyDetails() == null || !usesSameCopyMethod(snapshot.bigKeyDetails(), big.bigKey)) {
                 source.dirtyTracker().markDirty(key);
                 return done();
             }
             source.dirtyTracker().recordType(snapshot);
-            CopyTarget target = source.target(key);
+            CopyTarget target = source.targetOf(key);
             ChunkReader reader = ChunkReader.of(
-                    source.server(), snapshot.big(), source.clockSkew(target).offsetMillis());
+                    source.server(),
+                    snapshot.bigKeyDetails(),
+                    source.clockSkew(target).offsetMillis());
             return target.server()
                     .execute("UNLINK", key)
-                    .thenCompose(empty ->
+                    .thenCompose(unused ->
                             repeatWhile(() -> reader.hasMore() && !hasChanged(key), () -> copyChunk(reader, target)))
                     .thenCompose(ignored -> complete(snapshot, reader, target))
                     .thenRun(() -> big.untrackedDigest = reader.untrackedDigest());
@@ -204,7 +206,8 @@ final class BigKeyCopier {
                 .thenCompose(ignored -> KeySnapshot.readSize(source.server(), key))
                 .thenAccept(current -> {
                     // The stream may have gained features that require a whole copy, which the digest does not cover.
-                    boolean sameMethod = current.big() != null && usesSameCopyMethod(current.big(), big.bigKey);
+                    boolean sameMethod =
+                            current.bigKeyDetails() != null && usesSameCopyMethod(current.bigKeyDetails(), big.bigKey);
                     if (!sameMethod || groups.isInconsistent() || groups.untrackedDigest() != big.untrackedDigest) {
                         source.dirtyTracker().markDirty(key);
                     }

@@ -126,7 +126,7 @@ public final class Copier implements AutoCloseable {
     /** Starts tracking writes and copies each key once, big keys last (rule M4 in docs/design/resharding.md). */
     public CompletableFuture<Void> copy() {
         return runStep(() -> forEachSource(CopySource::open)
-                .thenCompose(open -> {
+                .thenCompose(unused -> {
                     boolean caches = sources.values().stream().allMatch(CopySource::isCache);
                     return concurrently(targets.values(), target -> target.watch(clientFactory, caches));
                 })
@@ -189,7 +189,7 @@ public final class Copier implements AutoCloseable {
         long keys = dirtyCount();
         long start = clientFactory.nanoTime();
         return forEachSource(CopySource::copyDirty)
-                .thenCompose(small -> {
+                .thenCompose(unused -> {
                     if (keys > SINGLE_BATCH_KEYS) {
                         nanosPerKey = (clientFactory.nanoTime() - start) / keys;
                     }
@@ -237,7 +237,7 @@ public final class Copier implements AutoCloseable {
     private CompletableFuture<Void> copyBigAt(CopySource source, Set<Key> keys, int remainingAttempts) {
         return source.bigKeys()
                 .copyChanged(keys)
-                .thenCompose(big -> source.syncDirtyKeys())
+                .thenCompose(unused -> source.syncDirtyKeys())
                 .thenCompose(complete -> remainingAttempts == 1
                                 || keys.stream()
                                         .noneMatch(key -> source.bigKeys().isBig(key) && source.needsCopy(key))
@@ -259,7 +259,7 @@ public final class Copier implements AutoCloseable {
                         target -> countAtTarget(target.getKey(), target.getValue(), counted, unexpected))
                 .thenCompose(ignored ->
                         forEachSource(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
-                .thenApply(same -> new VerificationResult(copiedKeyCount(), counted.get(), sampled.get())));
+                .thenApply(unused -> new VerificationResult(copiedKeyCount(), counted.get(), sampled.get())));
     }
 
     /**
@@ -300,7 +300,7 @@ public final class Copier implements AutoCloseable {
                             }
                         }))
                 .thenCompose(page -> source.copyDirty())
-                .thenCompose(fresh -> new CopyVerifier(source).compare(keys));
+                .thenCompose(unused -> new CopyVerifier(source).compare(keys));
     }
 
     /**
@@ -316,14 +316,14 @@ public final class Copier implements AutoCloseable {
             return forEachSource(
                             source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))
                                     .thenCompose(complete -> source.copyDirty()))
-                    .thenCompose(small -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
+                    .thenCompose(unused -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());
         });
     }
 
     private CompletableFuture<Boolean> finishBigAndCompare() {
-        return forEachSource(source -> source.bigKeys().copyAll().thenCompose(big -> {
+        return forEachSource(source -> source.bigKeys().copyAll().thenCompose(unused -> {
                     Set<Key> keys = source.sample().keys();
                     keys.removeIf(source.bigKeys()::isBig);
                     return new CopyVerifier(source).compare(keys);

@@ -94,7 +94,7 @@ final class CopySource {
                 && shared.moving().fromServer(key).equals(address);
     }
 
-    CopyTarget target(Key key) {
+    CopyTarget targetOf(Key key) {
         CopyTarget target = shared.targets().get(shared.moving().toServer(key.bytes()));
         if (target == null) {
             throw new MoveException("no node of this move receives the key \"" + key + "\"");
@@ -111,11 +111,12 @@ final class CopySource {
         server.keepAlive(shared.clientFactory());
         return dirtyTracker
                 .start(shared.clientFactory())
-                .thenCompose(on -> server.execute("DBSIZE").thenAcceptBoth(server.info("memory"), (keys, memory) -> {
-                    totalKeys = numberOf(keys);
-                    cache = memory.number("maxmemory") != 0
-                            && memory.text("maxmemory_policy").startsWith("allkeys-");
-                }))
+                .thenCompose(unused -> server.execute("DBSIZE")
+                        .thenAcceptBoth(server.info("memory"), (keys, memory) -> {
+                            totalKeys = numberOf(keys);
+                            cache = memory.number("maxmemory") != 0
+                                    && memory.text("maxmemory_policy").startsWith("allkeys-");
+                        }))
                 .thenCompose(known -> concurrently(
                         shared.targets().values(),
                         target -> ClockSkew.between(server, target.server())
@@ -191,19 +192,19 @@ final class CopySource {
             ledger.record(snapshot);
             expiries.record(snapshot);
             sample.offer(snapshot);
-            if (snapshot.big() != null) {
-                bigKeys.add(snapshot.key(), snapshot.big());
+            if (snapshot.bigKeyDetails() != null) {
+                bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
             } else {
                 if (bigKeys.remove(snapshot.key())) {
                     shrunk.add(snapshot.key());
                 }
-                small.computeIfAbsent(target(snapshot.key()), absent -> new ArrayList<>())
+                small.computeIfAbsent(targetOf(snapshot.key()), unused -> new ArrayList<>())
                         .add(snapshot);
             }
         }
         // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
         return CompletableFuture.allOf(
-                concurrently(shrunk, key -> target(key).server().execute("UNLINK", key)),
+                concurrently(shrunk, key -> targetOf(key).server().execute("UNLINK", key)),
                 concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), readByElements)));
     }
 
@@ -239,12 +240,12 @@ final class CopySource {
         return shared.rateLimiter().acquire(keys, sentBytes);
     }
 
-    /** Runs a batch of the adaptive size, or of the minimum size if that is larger. */
+    /** Runs a batch with the sizer's current time budget, or with the minimum budget if that is larger. */
     <T> CompletableFuture<T> runBatch(BatchSizer sizer, IntFunction<CompletableFuture<T>> batch) {
         return minBatchMicros > sizer.sizeMicros() ? batch.apply(minBatchMicros) : sizer.runBatch(batch);
     }
 
-    /** Sets a minimum batch size, or removes it if {@code micros} is 0. */
+    /** Sets the minimum time budget per batch, in microseconds. 0 means no minimum. */
     void setMinBatchMicros(int micros) {
         minBatchMicros = micros;
     }

@@ -45,7 +45,7 @@ final class CopyTarget {
         tracking.keepAlive(clientFactory);
         evictionsAllowed = fromCaches;
         return tracking.execute("CLIENT", "TRACKING", "ON", "OPTIN")
-                .thenCompose(on -> server.info("server"))
+                .thenCompose(unused -> server.info("server"))
                 .thenAccept(info -> isRedis6 = info.text("redis_version").startsWith("6."))
                 .thenCompose(known -> evictions())
                 .thenAccept(count -> evictedBefore = count);

@@ -40,7 +40,7 @@ final class CopyVerifier {
         Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
         for (Key key : keys) {
             if (!source.needsCopy(key)) {
-                byTarget.computeIfAbsent(source.target(key), absent -> new ArrayDeque<>())
+                byTarget.computeIfAbsent(source.targetOf(key), unused -> new ArrayDeque<>())
                         .add(key);
             }
         }
@@ -81,12 +81,15 @@ final class CopyVerifier {
             suspects.add(new Suspect(key, difference, expiry, copy.isAbsent()));
         } else if (Math.abs(sourceExpiry - targetExpiry) > skew.toleranceMillis()) {
             suspects.add(new Suspect(key, "has a different expiry", Long.MAX_VALUE, false));
-        } else if (original.big() != null || copy.big() != null || !Arrays.equals(original.value(), copy.value())) {
+        } else if (original.bigKeyDetails() != null
+                || copy.bigKeyDetails() != null
+                || !Arrays.equals(original.value(), copy.value())) {
             // Equal collections can have different dumps.
             return KeySnapshot.readSize(source.server(), key)
-                    .thenCompose(current -> current.big() != null
-                                    && ChunkReader.canRead(current.big().type())
-                            ? compareDigests(target, current.big(), expiry)
+                    .thenCompose(current -> current.bigKeyDetails() != null
+                                    && ChunkReader.canRead(
+                                            current.bigKeyDetails().type())
+                            ? compareDigests(target, current.bigKeyDetails(), expiry)
                             : done());
         }
         return done();
@@ -121,7 +124,7 @@ final class CopyVerifier {
         }
         return source.syncDirtyKeys()
                 .thenCompose(complete -> target.verifyNoDataLoss())
-                .thenCompose(checked -> source.server().timeMillis())
+                .thenCompose(unused -> source.server().timeMillis())
                 .thenAccept(now -> {
                     suspects.removeIf(suspect -> source.needsCopy(suspect.key())
                             || suspect.expiry()

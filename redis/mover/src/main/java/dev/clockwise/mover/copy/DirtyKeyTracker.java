@@ -85,7 +85,7 @@ final class DirtyKeyTracker {
 
     CompletableFuture<?> start(NodeClientFactory clientFactory) {
         tracking.keepAlive(clientFactory);
-        return tracking.execute("CLIENT", "TRACKING", "ON", "BCAST").thenCompose(on -> readCounters());
+        return tracking.execute("CLIENT", "TRACKING", "ON", "BCAST").thenCompose(unused -> readCounters());
     }
 
     private void onInvalidate(byte[] key) {
@@ -150,7 +150,7 @@ final class DirtyKeyTracker {
         }
         List<String> streamCounters = countersWithPrefix(STREAM_COMMAND_STATS);
         List<String> groupCounters = countersWithPrefix(GROUP_COMMAND_STATS);
-        return readCounters().thenApply(read -> {
+        return readCounters().thenApply(unused -> {
             boolean all = !streamCounters.equals(countersWithPrefix(STREAM_COMMAND_STATS));
             if (!all && groupCounters.equals(countersWithPrefix(GROUP_COMMAND_STATS))) {
                 return List.of();

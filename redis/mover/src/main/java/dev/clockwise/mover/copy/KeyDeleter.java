@@ -54,7 +54,7 @@ public final class KeyDeleter {
         return clientFactory.runOnEventLoop(() -> repeatWhile(scan::hasMore, () -> {
                     List<byte[]> page = new ArrayList<>();
                     return scan.next(page::add)
-                            .thenCompose(read -> deleter.unlink(
+                            .thenCompose(unused -> deleter.unlink(
                                     page.stream().filter(shouldDelete).toList().iterator()));
                 })
                 .thenApply(ignored -> deleter.removed));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiry the expiry in epoch milliseconds by the server's clock; negative for none
  * @param value the string or the {@code DUMP} payload; empty for a missing or big key
  * @param elements the input for {@link ElementCommands}, if the key was read by elements
- * @param big the key's size, if it is big
+ * @param bigKeyDetails the key's size, if it is big
  */
 @SuppressWarnings("ArrayRecordComponent") // snapshots are never compared with equals
 record KeySnapshot(
@@ -28,7 +28,7 @@ record KeySnapshot(
         long expiry,
         byte[] value,
         @Nullable List<Value> elements,
-        @Nullable BigKey big) {
+        @Nullable BigKey bigKeyDetails) {
     static final String STRING = "string";
     static final String STREAM = "stream";
 
@@ -191,8 +191,9 @@ record KeySnapshot(
         }
         String redisType = type.equals(STREAM_WITH_GROUPS) ? STREAM : type;
         boolean whole = !ChunkReader.canRead(redisType) || (parts.size() > 4 && numberOf(parts.get(4)) == 1);
-        BigKey big = new BigKey(key.bytes(), redisType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole);
-        return new KeySnapshot(key, type, expiry, EMPTY, null, big);
+        BigKey bigKeyDetails =
+                new BigKey(key.bytes(), redisType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole);
+        return new KeySnapshot(key, type, expiry, EMPTY, null, bigKeyDetails);
     }
 
     /** Returns the maximum number of keys that can be read within a time budget. */
@@ -214,6 +215,6 @@ record KeySnapshot(
 
     /** Returns the element count of a big collection, or the length of a big string. */
     long length() {
-        return big == null ? 0 : type.equals(STRING) ? big.bytes() : big.elements();
+        return bigKeyDetails == null ? 0 : type.equals(STRING) ? bigKeyDetails.bytes() : bigKeyDetails.elements();
     }
 }

@@ -63,7 +63,7 @@ final class StreamChunkReader extends ChunkReader {
         List<byte[][]> commands = new ArrayList<>();
         return query("XINFO", "STREAM", key)
                 .thenAccept(stream -> addCounters(fieldsOf(stream), commands))
-                .thenCompose(known -> query("XINFO", "GROUPS", key))
+                .thenCompose(unused -> query("XINFO", "GROUPS", key))
                 .thenCompose(all -> sequentially(listOf(all), group -> readGroup(fieldsOf(group), commands)))
                 .thenApply(ignored -> commands);
     }
@@ -100,11 +100,11 @@ final class StreamChunkReader extends ChunkReader {
         CompletableFuture<Void> range = withEntries
                 ? query("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> entries.addAll(listOf(page)))
                 : done();
-        return range.thenCompose(read -> sequentially(
+        return range.thenCompose(unused -> sequentially(
                         groupNames,
                         group -> query("XPENDING", key, group, from, last, count)
                                 .thenAccept(page -> pending.put(group, listOf(page)))))
-                .thenApply(read -> {
+                .thenApply(unused -> {
                     StreamId end = Stream.concat(Stream.of(entries), pending.values().stream())
                             .filter(page -> page.size() == count)
                             .map(page -> StreamId.of(page.get(count - 1)))

@@ -58,7 +58,8 @@ public record ValueDigest(String type, boolean expires, long digest) {
     private static ValueDigest ofDump(KeySnapshot snapshot) {
         Digest digest = new Digest();
         digest.add((Object) snapshot.value());
-        return new ValueDigest(snapshot.big() == null ? snapshot.type() : "", snapshot.expiry() >= 0, digest.sum());
+        return new ValueDigest(
+                snapshot.bigKeyDetails() == null ? snapshot.type() : "", snapshot.expiry() >= 0, digest.sum());
     }
 
     /**
@@ -76,7 +77,7 @@ public record ValueDigest(String type, boolean expires, long digest) {
     }
 
     private static CompletableFuture<ValueDigest> ofElements(CopyConnection server, KeySnapshot snapshot) {
-        BigKey bigKey = snapshot.big();
+        BigKey bigKey = snapshot.bigKeyDetails();
         boolean expires = snapshot.expiry() >= 0;
         if (bigKey == null || !ChunkReader.canRead(bigKey.type())) {
             return CompletableFuture.completedFuture(new ValueDigest(snapshot.type(), expires, 0));

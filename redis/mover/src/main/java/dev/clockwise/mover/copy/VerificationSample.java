@@ -20,12 +20,12 @@ final class VerificationSample {
     }
 
     void offer(KeySnapshot snapshot) {
-        boolean big = snapshot.big() != null;
+        boolean big = snapshot.bigKeyDetails() != null;
         String kind = big
                 ? "big " + snapshot.type()
                 : snapshot.expiry() < 0 ? snapshot.type() : "expiring " + snapshot.type();
         int limit = big ? 1 : perKind;
-        NavigableMap<Long, Key> chosen = kinds.computeIfAbsent(kind, absent -> new TreeMap<>());
+        NavigableMap<Long, Key> chosen = kinds.computeIfAbsent(kind, unused -> new TreeMap<>());
         long hash = snapshot.key().sampleHash();
         if (chosen.size() < limit || hash < chosen.lastKey()) {
             chosen.put(hash, snapshot.key());

@@ -42,7 +42,7 @@ final class Durability {
         for (AsyncNodeClient target : targets) {
             switch (waiter.await(persistenceOf(target))) {
                 case AOF -> waiter.sleep(AOF_SYNC_TIME.minus(waiter.elapsedSince(start)));
-                case RDB -> snapshot(target);
+                case RDB -> saveSnapshot(target);
                 case NONE ->
                     stats.reportNotice("node " + target.node().quotedId()
                             + " shows no persistence, but its keys come from a node with persistence: set"
@@ -64,7 +64,7 @@ final class Durability {
     }
 
     /** Takes a new RDB snapshot, because a snapshot that is already running may lack some copied keys. */
-    private void snapshot(AsyncNodeClient target) {
+    private void saveSnapshot(AsyncNodeClient target) {
         while (waiter.await(target.send(RespConversions.command("BGSAVE"))) instanceof Value.Error error) {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
                 String message =

@@ -227,7 +227,7 @@ final class LeftoverRemover {
             // An unreachable owner could be this server under another address. A fence from the move proves that the
             // move has already checked for such aliases.
             Optional<MoveException> failure =
-                    firstUnreachableOwner().filter(any -> !versionsOfMove().test(fence));
+                    firstUnreachableOwner().filter(unused -> !versionsOfMove().test(fence));
             failure.ifPresent(this::skip);
             return failure.isEmpty();
         }

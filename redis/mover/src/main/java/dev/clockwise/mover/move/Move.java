@@ -58,7 +58,7 @@ final class Move implements Cutover.Copy {
      * Runs one attempt, and returns after the cutover. The attempt first publishes its start, and opens its connections
      * with that version (rule M1 in docs/design/resharding.md).
      */
-    static KnownKeys attempt(MoveJob job, Revision current, MovingKeys moving) {
+    static KnownKeys runAttempt(MoveJob job, Revision current, MovingKeys moving) {
         Participants participants = Participants.of(moving);
         job.stats().beginStep(Step.BEGIN);
         Revision startRevision =

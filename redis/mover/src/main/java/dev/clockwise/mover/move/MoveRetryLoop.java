@@ -98,10 +98,10 @@ final class MoveRetryLoop {
             job.stats().reportNotice("restarting the copy: " + lastFailure.getMessage());
         }
         if (moving.isReplicated()) {
-            ReplicatedMove.attempt(job, current, moving);
+            ReplicatedMove.runAttempt(job, current, moving);
             return new Switched(KnownKeys.NONE);
         }
-        return new Switched(Move.attempt(job, current, moving));
+        return new Switched(Move.runAttempt(job, current, moving));
     }
 
     private boolean hasOriginalOwners(Revision current) {

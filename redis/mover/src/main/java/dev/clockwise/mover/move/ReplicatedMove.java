@@ -65,7 +65,7 @@ final class ReplicatedMove implements Cutover.Copy {
     }
 
     /** Runs the attempt, and returns after the cutover. */
-    static void attempt(MoveJob job, Revision current, MovingKeys moving) {
+    static void runAttempt(MoveJob job, Revision current, MovingKeys moving) {
         Participants participants = Participants.of(moving).excludingOutOfSync(current);
         job.stats().beginStep(Step.BEGIN);
         Revision copying = current.thenCopying(moving.after().topology());

@@ -68,7 +68,7 @@ final class KeySample {
                 .map(key -> client.async().execute("MEMORY", "USAGE", key))
                 .toList();
         return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> sizes.stream().map(CompletableFuture::join).toList());
+                .thenApply(unused -> sizes.stream().map(CompletableFuture::join).toList());
     }
 
     private void count(List<byte[]> keys) {

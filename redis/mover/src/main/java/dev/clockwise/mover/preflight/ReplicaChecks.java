@@ -116,7 +116,7 @@ final class ReplicaChecks {
             add(
                     WARNING,
                     "version",
-                    server + " is " + server.version() + ", and " + first + " is " + first.version()
+                    server + " is " + server.productAndVersion() + ", and " + first + " is " + first.productAndVersion()
                             + ", so collections may be copied by elements, which is slower: use only features that both"
                             + " have, until all nodes run one version");
         }

@@ -83,7 +83,10 @@ final class ServerChecks {
 
     private void checkServerType(ServerSurvey server) {
         if (server.versionNumber() < 602) {
-            add(REFUSED, "version", server + " must be Redis 6.2 or newer (was " + server.version() + "): upgrade it");
+            add(
+                    REFUSED,
+                    "version",
+                    server + " must be Redis 6.2 or newer (was " + server.productAndVersion() + "): upgrade it");
         }
         if (server.number("cluster_enabled") == 1) {
             findings.add(clusterNodeFinding(server.node()));
@@ -212,7 +215,8 @@ final class ServerChecks {
                 .ifPresent(source -> add(
                         WARNING,
                         "version",
-                        target + " is " + target.version() + " and may reject the DUMP format of " + source.version()
+                        target + " is " + target.productAndVersion() + " and may reject the DUMP format of "
+                                + source.productAndVersion()
                                 + " (" + source
                                 + "): collections would then be copied by elements, which is slower, and a"
                                 + " key that uses an unsupported feature would cancel the move"));
@@ -229,13 +233,15 @@ final class ServerChecks {
         String limit = target.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
         long limitBytes = target.number(limit);
         if (limitBytes > 0 && needed > 0.9 * limitBytes) {
-            boolean caches = target.evicts() && sources.stream().allMatch(ServerSurvey::isCache);
+            boolean caches = target.hasEvictionPolicy() && sources.stream().allMatch(ServerSurvey::isCache);
             add(
                     needed > limitBytes && !caches ? RISK : WARNING,
                     "memory",
                     target + " needs about " + Formatting.bytes(needed) + ", and its " + limit + " is "
                             + Formatting.bytes(limitBytes)
-                            + (target.evicts() ? ", above which it evicts keys" : ", above which writes fail")
+                            + (target.hasEvictionPolicy()
+                                    ? ", above which it evicts keys"
+                                    : ", above which writes fail")
                             + ": give it more memory, or fewer keys");
         } else if (target.text("maxmemory").equals("0")) {
             add(
@@ -248,7 +254,8 @@ final class ServerChecks {
 
     /** Checks that a target has the same eviction, persistence, replicas and functions as the sources. */
     private void checkSettings(ServerSurvey target) {
-        anySource(source -> source.evicts() != target.evicts() || source.isCache() != target.isCache())
+        anySource(source -> source.hasEvictionPolicy() != target.hasEvictionPolicy()
+                        || source.isCache() != target.isCache())
                 .ifPresent(source -> add(
                         WARNING,
                         "eviction",
@@ -273,7 +280,7 @@ final class ServerChecks {
     }
 
     private static String describeEviction(ServerSurvey server) {
-        return server.evicts() ? "evicts by " + server.text("maxmemory_policy") : "never evicts";
+        return server.hasEvictionPolicy() ? "evicts by " + server.text("maxmemory_policy") : "never evicts";
     }
 
     private void checkConflictingKeys(ServerSurvey target) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param info the reply to {@code INFO}
  * @param persistenceEnabled whether persistence is enabled; null if unknown
  * @param dumpFormat the {@code DUMP} format version; 0 if unknown or if keys are not replicated
- * @param permissions the commands that the server forbids
+ * @param permissions the result of checking which required commands the server allows
  * @param directClients the addresses of clients that access keys without a router
  */
 record ServerSurvey(
@@ -120,16 +120,16 @@ record ServerSurvey(
         return persistenceEnabled == null || persistenceEnabled;
     }
 
-    boolean evicts() {
+    boolean hasEvictionPolicy() {
         return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
     }
 
     /** Returns whether the server may evict keys that have no expiry. */
     boolean isCache() {
-        return evicts() && text("maxmemory_policy").startsWith("allkeys-");
+        return hasEvictionPolicy() && text("maxmemory_policy").startsWith("allkeys-");
     }
 
-    String version() {
+    String productAndVersion() {
         return info.product();
     }
 

@@ -248,7 +248,7 @@ public final class ScriptRegistry implements TableWatcher {
         Map<String, Map<Value.Text, Node>> variantsByName = new LinkedHashMap<>();
         librariesByNode.forEach((node, list) -> list.join()
                 .forEach((name, code) -> variantsByName
-                        .computeIfAbsent(name, absent -> new LinkedHashMap<>())
+                        .computeIfAbsent(name, unused -> new LinkedHashMap<>())
                         .putIfAbsent(code, node)));
         return variantsByName;
     }

@@ -109,7 +109,7 @@ public final class SubscriptionHub implements TableWatcher {
         if (parent != null && parent.children.add(this)) {
             catchUp(parent);
         }
-        return topicsOf(kind).computeIfAbsent(name, absent -> new Topic(this, kind, name));
+        return topicsOf(kind).computeIfAbsent(name, unused -> new Topic(this, kind, name));
     }
 
     /** Copies the parent's handover state. A dedicated hub receives no table changes while it has no topics. */
@@ -192,7 +192,7 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     private SubscriberConnection connectionTo(Node node) {
-        return connections.computeIfAbsent(serverAddress(node), absent -> new SubscriberConnection(this, loop, node));
+        return connections.computeIfAbsent(serverAddress(node), unused -> new SubscriberConnection(this, loop, node));
     }
 
     private List<SubscriberConnection> connectionsFor(RoutingTable table, Topic topic) {
@@ -204,7 +204,7 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     private String serverAddress(Node node) {
-        return serverAddresses.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
+        return serverAddresses.computeIfAbsent(Endpoint.of(node), unused -> MovingKeys.server(node));
     }
 
     private static List<Node> ownersOf(RoutingTable table, Topic topic) {

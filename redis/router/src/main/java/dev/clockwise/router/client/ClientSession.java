@@ -378,7 +378,7 @@ public final class ClientSession {
     }
 
     /** Switches the client's protocol version. */
-    public void protocol(RedisProtocol newProtocol) {
+    public void setProtocol(RedisProtocol newProtocol) {
         protocol = newProtocol;
     }
 

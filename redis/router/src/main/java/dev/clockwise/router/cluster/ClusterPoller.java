@@ -37,7 +37,7 @@ final class ClusterPoller {
         Node node = address.node(server);
         NodeConnection connection = connections.get(server);
         if (connection == null || connection.isClosed()) {
-            connection = NodeConnection.exclusive(node, RedisProtocol.CONTROL, dialer, any -> 0, id -> {});
+            connection = NodeConnection.exclusive(node, RedisProtocol.CONTROL, dialer, unused -> 0, id -> {});
             connections.put(server, connection);
         }
         CompletableFuture<EndpointType> type = knownType != null

@@ -190,7 +190,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     /**
-     * Polls the next member in round-robin order. If no member is responding, the seeds are included too, because their
+     * Polls the next member in round-robin order. If no member has recently returned a usable view, the seeds are included too, because their
      * DNS names may resolve to new members.
      */
     private void pollNext() {

@@ -57,7 +57,7 @@ final class CommandDispatcher {
             backend.planner().holdDuringCutover();
         }
         switch (spec.name()) {
-            case "keys" -> listing.keys(command, backend);
+            case "keys" -> listing.handleKeys(command, backend);
             case "randomkey" -> listing.randomKey(command, backend);
             case "slowlog|get" -> SlowLog.get(command, backend);
             case "module|list" -> Modules.list(command, backend);

@@ -94,7 +94,7 @@ final class CommandExecutor {
             return;
         }
         command.request().frame().retain();
-        waiting.computeIfAbsent(client, absent -> new TreeSet<>(Comparator.comparingLong(Command::sequence)))
+        waiting.computeIfAbsent(client, unused -> new TreeSet<>(Comparator.comparingLong(Command::sequence)))
                 .add(command);
         command.pending().whenDropped(() -> remove(client, command));
         command.session().pauseUntilReplied();

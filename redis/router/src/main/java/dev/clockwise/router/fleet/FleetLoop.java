@@ -218,7 +218,7 @@ public final class FleetLoop {
     public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
         List<NodeConnection> connections = sharedByNode.get(node);
         if (connections == null) {
-            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
+            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new ArrayList<>(2));
             sharedByNode.put(node, connections);
         }
         for (int i = 0; i < connections.size(); i++) {

@@ -93,7 +93,7 @@ public final class Membership {
             }
             holders.put(
                     member.id(),
-                    byServer.computeIfAbsent(server, none -> new Holder(node, member, server, inCurrentTopology)));
+                    byServer.computeIfAbsent(server, unused -> new Holder(node, member, server, inCurrentTopology)));
         }
         return holders;
     }

@@ -19,7 +19,7 @@ final class ReachabilityTracker {
 
     /** Records a failed connection attempt. Returns true if the server has just become unreachable. */
     boolean onConnectFailed(String server, Object loop, String reason) {
-        failingLoops.computeIfAbsent(server, none -> new HashSet<>()).add(loop);
+        failingLoops.computeIfAbsent(server, unused -> new HashSet<>()).add(loop);
         return causes.put(server, reason) == null;
     }
 

@@ -193,7 +193,7 @@ public final class NearCache implements TableWatcher {
                 tracker.start();
             }
             key.tracker = tracker.isReady() ? tracker : null;
-            tracked.computeIfAbsent(tracker, none -> new ArrayList<>()).add(key);
+            tracked.computeIfAbsent(tracker, unused -> new ArrayList<>()).add(key);
         }
         return tracked;
     }

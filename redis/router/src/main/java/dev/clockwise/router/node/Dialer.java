@@ -70,7 +70,7 @@ public final class Dialer {
 
     InDoubtConnections inDoubtConnections(NodeAddress address, String runId) {
         String server = runId.equals(Handshake.UNKNOWN_RUN_ID) ? address.toString() : runId;
-        return inDoubt.computeIfAbsent(server, absent -> new InDoubtConnections(address.toString()));
+        return inDoubt.computeIfAbsent(server, unused -> new InDoubtConnections(address.toString()));
     }
 
     ConnectionKiller killer() {

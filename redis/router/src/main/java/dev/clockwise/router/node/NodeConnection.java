@@ -72,7 +72,7 @@ public final class NodeConnection {
      * the mover's version.
      */
     public static NodeConnection forMover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
-        NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
+        NodeConnection connection = exclusive(node, protocol, dialer, unused -> ownVersion.getAsLong(), id -> {});
         connection.name.role = ConnectionRole.MOVER;
         return connection;
     }

@@ -284,7 +284,7 @@ public final class Resync {
             replicaSet.load(membership, key);
             Holder source = source();
             if (source != null) {
-                bySource.computeIfAbsent(source, none -> new ArrayList<>()).add(new KeyCopy(key));
+                bySource.computeIfAbsent(source, unused -> new ArrayList<>()).add(new KeyCopy(key));
             }
         }
         bySource.forEach(

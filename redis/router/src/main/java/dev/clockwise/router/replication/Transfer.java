@@ -161,7 +161,7 @@ final class Transfer {
                 Holder target = replicaSet.holder(h);
                 if ((resyncOnly ? replicaSet.needsResync(h) : target.receivesWrites())
                         && !target.server().equals(source.server())) {
-                    add(batches.computeIfAbsent(target.server(), none -> new TargetBatch()), item, values.get(i));
+                    add(batches.computeIfAbsent(target.server(), unused -> new TargetBatch()), item, values.get(i));
                     item.replicas += replicaSet.needsResync(h) ? 0 : 1;
                 }
             }

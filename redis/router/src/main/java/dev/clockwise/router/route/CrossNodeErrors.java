@@ -31,7 +31,7 @@ public final class CrossNodeErrors {
                 ? "are on one node only by chance (" + locations + "), and a topology change may separate them"
                 : "are on different nodes (" + locations + ")";
         return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": " + remedy(table)
-                + ", or send a command for each" + DOC_HINT);
+                + ", or send a separate command for each key" + DOC_HINT);
     }
 
     /** Returns the error for a command whose keys are not on its transaction's node. */

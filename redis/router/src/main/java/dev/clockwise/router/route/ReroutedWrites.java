@@ -87,7 +87,7 @@ final class ReroutedWrites {
 
     private synchronized void add(Node fallback, byte[] key, boolean isNew) {
         cleared = false;
-        Set<ByteBuffer> fallbackKeys = keys.computeIfAbsent(fallback.id(), absent -> new HashSet<>());
+        Set<ByteBuffer> fallbackKeys = keys.computeIfAbsent(fallback.id(), unused -> new HashSet<>());
         if (!overflowed && fallbackKeys.add(ByteBuffer.wrap(key))) {
             count++;
             bytes += key.length;

@@ -151,7 +151,7 @@ final class SentinelGroup implements PrimaryTracker {
             if (found.isDone()) {
                 return;
             }
-            List<SentinelAnswer> received = received(answers);
+            List<SentinelAnswer> received = receivedAnswers(answers);
             recordDisagreement(received, 1);
             SentinelAnswer.elect(received).ifPresent(this::follow);
             Server best = primary;
@@ -165,15 +165,15 @@ final class SentinelGroup implements PrimaryTracker {
             }
         };
         for (CompletableFuture<SentinelAnswer> answer : answers) {
-            CompletableFuture<?> unused = answer.thenRun(
-                    () -> majority(received(answers)).ifPresent(agreed -> schedule(STRAGGLER_WAIT_NANOS, decide)));
+            CompletableFuture<?> unused = answer.thenRun(() ->
+                    majority(receivedAnswers(answers)).ifPresent(agreed -> schedule(STRAGGLER_WAIT_NANOS, decide)));
         }
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, error) -> decide.run());
         return found;
     }
 
-    private static List<SentinelAnswer> received(List<CompletableFuture<SentinelAnswer>> answers) {
+    private static List<SentinelAnswer> receivedAnswers(List<CompletableFuture<SentinelAnswer>> answers) {
         return answers.stream()
                 .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
                 .map(CompletableFuture::join)
@@ -279,7 +279,7 @@ final class SentinelGroup implements PrimaryTracker {
     private void evaluatePoll(List<CompletableFuture<SentinelAnswer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, error) -> {
-                    List<SentinelAnswer> received = received(answers);
+                    List<SentinelAnswer> received = receivedAnswers(answers);
                     recordDisagreement(received, POLLS_BEFORE_DISAGREEMENT);
                     Optional<SentinelAnswer> majorityChoice =
                             majority(received).filter(best -> followed != null && !isFollowed(best, received));

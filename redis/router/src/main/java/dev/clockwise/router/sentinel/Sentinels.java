@@ -35,7 +35,7 @@ public final class Sentinels {
 
     /** Returns the tracker of the primary at an address. */
     public PrimaryTracker tracker(SentinelAddress address) {
-        return groups.computeIfAbsent(address, absent -> new SentinelGroup(address, loop, dialer));
+        return groups.computeIfAbsent(address, unused -> new SentinelGroup(address, loop, dialer));
     }
 
     /**

@@ -85,7 +85,7 @@ public final class HotKeyDetector implements KeySampleSink {
                 return;
             }
             reviewPeriodically(loop, cache, cached);
-            Set<SampledKey> cacheable = review(cached);
+            Set<SampledKey> cacheable = updateHotKeys(cached);
             if (cache != null && !cacheable.equals(cached)) {
                 cache.setKeys(cacheable.stream().map(SampledKey::leadingBytes).toList());
             }
@@ -121,7 +121,7 @@ public final class HotKeyDetector implements KeySampleSink {
      *
      * @param cached the keys that are currently in the near cache
      */
-    synchronized Set<SampledKey> review(Set<SampledKey> cached) {
+    synchronized Set<SampledKey> updateHotKeys(Set<SampledKey> cached) {
         long nowNanos = clock.getAsLong();
         expireBuckets(nowNanos);
         if (buckets.isEmpty() && hotKeys.isEmpty()) {

@@ -41,7 +41,7 @@ class HotKeyDetectorTest {
                 }
             }
             now = start + SECOND / 4;
-            cached = hot.review(cached);
+            cached = hot.updateHotKeys(cached);
         }
     }
 

@@ -107,7 +107,7 @@ public final class CommandSpec {
 
     /** Returns how the router handles a request. For example, XREAD blocks only with the BLOCK option. */
     public RoutingMode routingMode(Request request) {
-        return policy.routingMode() == RoutingMode.KEYED && keyFinder.blocks(request)
+        return policy.routingMode() == RoutingMode.KEYED && keyFinder.isBlocking(request)
                 ? RoutingMode.BLOCKING
                 : policy.routingMode();
     }

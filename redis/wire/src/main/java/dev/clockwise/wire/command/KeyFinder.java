@@ -82,7 +82,7 @@ enum KeyFinder {
         }
 
         @Override
-        boolean blocks(Request request) {
+        boolean isBlocking(Request request) {
             return indexOfOption(request, "block") > 0;
         }
 
@@ -142,7 +142,7 @@ enum KeyFinder {
     abstract void find(CommandSpec command, Request request, KeyPositions positions);
 
     /** Returns whether the request's options make it block. */
-    boolean blocks(Request request) {
+    boolean isBlocking(Request request) {
         return false;
     }
 }

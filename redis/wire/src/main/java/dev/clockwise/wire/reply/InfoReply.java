@@ -32,8 +32,8 @@ public record InfoReply(Map<String, String> fields) {
                 header = line;
                 sections.putIfAbsent(header, new LinkedHashMap<>());
             } else if (colon > 0) {
-                sections.computeIfAbsent(header, absent -> new LinkedHashMap<>())
-                        .computeIfAbsent(line.substring(0, colon), absent -> new ArrayList<>())
+                sections.computeIfAbsent(header, unused -> new LinkedHashMap<>())
+                        .computeIfAbsent(line.substring(0, colon), unused -> new ArrayList<>())
                         .add(line.substring(colon + 1));
             }
         }

@@ -66,8 +66,8 @@ final class InfoMerger {
         Map<String, Map<String, List<String>>> sections = new LinkedHashMap<>();
         for (String text : texts) {
             InfoReply.parseSections(text).forEach((section, fields) -> {
-                Map<String, List<String>> values = sections.computeIfAbsent(section, absent -> new LinkedHashMap<>());
-                fields.forEach((name, found) -> values.computeIfAbsent(name, absent -> new ArrayList<>())
+                Map<String, List<String>> values = sections.computeIfAbsent(section, unused -> new LinkedHashMap<>());
+                fields.forEach((name, found) -> values.computeIfAbsent(name, unused -> new ArrayList<>())
                         .addAll(found));
             });
         }

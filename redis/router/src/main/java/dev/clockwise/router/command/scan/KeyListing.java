@@ -124,7 +124,7 @@ public final class KeyListing {
         return nodeNumberBase;
     }
 
-    public void keys(Command command, Backend backend) {
+    public void handleKeys(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         planner.holdDuringCutover();
         List<Node> nodes = planner.nodesWithAllKeys();

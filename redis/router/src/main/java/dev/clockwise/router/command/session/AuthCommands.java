@@ -126,7 +126,7 @@ public final class AuthCommands {
         }
         switch (result) {
             case ACCEPTED -> {
-                client.user(user);
+                client.setUser(user);
                 command.session().requests().setLoggedIn(true);
                 onSuccess.run();
             }
@@ -140,7 +140,7 @@ public final class AuthCommands {
 
     private void replyToHello(RedisClient client, Command command, int version, String name) {
         client.switchProtocol(version);
-        client.name(name);
+        client.setName(name);
         command.reply(out -> out.map(7)
                 .bulkString("server")
                 .bulkString("redis")

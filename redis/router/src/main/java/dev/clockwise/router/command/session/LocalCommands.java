@@ -78,8 +78,8 @@ public final class LocalCommands {
         client.transaction().reset();
 
         client.switchProtocol(RespWriter.RESP2);
-        client.name("");
-        client.user(Authenticator.DEFAULT_USER);
+        client.setName("");
+        client.setUser(Authenticator.DEFAULT_USER);
         client.session().requests().setLoggedIn(false);
         client.subscriptions().unsubscribeAll(() -> command.reply("RESET"));
     }
@@ -115,7 +115,7 @@ public final class LocalCommands {
         if (!AuthCommands.isValidClientName(name)) {
             command.pending().completeWithError(AuthCommands.INVALID_NAME_ERROR);
         } else {
-            client.name(name);
+            client.setName(name);
             command.reply("OK");
         }
     }

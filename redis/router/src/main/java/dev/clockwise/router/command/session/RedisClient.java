@@ -36,7 +36,7 @@ public abstract class RedisClient extends ClientContext {
         return user;
     }
 
-    final void user(String authenticatedUser) {
+    final void setUser(String authenticatedUser) {
         user = authenticatedUser;
     }
 
@@ -45,7 +45,7 @@ public abstract class RedisClient extends ClientContext {
         return name;
     }
 
-    final void name(String newName) {
+    final void setName(String newName) {
         name = newName;
     }
 
@@ -53,7 +53,7 @@ public abstract class RedisClient extends ClientContext {
     final void switchProtocol(int version) {
         if (version != respVersion()) {
             transaction.switchProtocol(version);
-            session().protocol(version == RespWriter.RESP3 ? RedisProtocol.RESP3 : RedisProtocol.RESP2);
+            session().setProtocol(version == RespWriter.RESP3 ? RedisProtocol.RESP3 : RedisProtocol.RESP2);
         }
     }
 

@@ -80,7 +80,7 @@ final class SplitTransaction {
     }
 
     private ReplyPosition add(Node node, QueuedCommand command) {
-        Part part = parts.computeIfAbsent(node, absent -> new Part(parts.size(), new ArrayList<>()));
+        Part part = parts.computeIfAbsent(node, unused -> new Part(parts.size(), new ArrayList<>()));
         part.commands.add(command);
         return new ReplyPosition(part.number, part.commands.size() - 1);
     }

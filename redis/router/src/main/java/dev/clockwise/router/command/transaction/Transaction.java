@@ -331,7 +331,7 @@ public final class Transaction {
         SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
         for (Node target : split.nodes()) {
             DedicatedConnection connection = openingConnections.computeIfAbsent(
-                    target, absent -> DedicatedConnection.borrow(client.session(), target));
+                    target, unused -> DedicatedConnection.borrow(client.session(), target));
             if (connection.isClosed()) {
                 // Sending on the closed connection produces the same error as for a single-node transaction.
                 openingConnections.remove(target);
