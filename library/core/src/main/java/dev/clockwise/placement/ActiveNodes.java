@@ -121,7 +121,7 @@ final class ActiveNodes {
     private int takeFirstDistinct(NodeOrder walk, int cell, int steps, Node[] result, int size) {
         int taken = 0;
         for (int step = 0; taken < size && step < steps; step++) {
-            Node node = nodes[walk.nodeIndexAt(cell, step)];
+            Node node = nodes[walk.numberAt(cell, step)];
             int i = 0;
             while (i < taken && result[i] != node) {
                 i++;
@@ -137,7 +137,7 @@ final class ActiveNodes {
         int targetSize = Math.min(size, zoneSizes.length);
         int taken = 0;
         for (int step = 0; taken < targetSize && step < steps; step++) {
-            int index = walk.nodeIndexAt(cell, step);
+            int index = walk.numberAt(cell, step);
             if (seen.add(zoneOf[index])) {
                 result[taken++] = nodes[index];
             }
@@ -150,7 +150,7 @@ final class ActiveNodes {
         int remainingZones = countZonesWithAtLeast(round);
         int taken = alreadyTaken;
         for (int step = 0; taken < size && remainingZones > 0 && step < steps; step++) {
-            int index = walk.nodeIndexAt(cell, step);
+            int index = walk.numberAt(cell, step);
             if (seen.add(index) && seen.incrementZone(zoneOf[index]) == round) {
                 result[taken++] = nodes[index];
                 remainingZones--;

@@ -42,7 +42,7 @@ public record JumpRanking() implements Ranking {
      */
     private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
         @Override
-        public int nodeIndexAt(int first, int step) {
+        public int numberAt(int first, int step) {
             return (first + step) % nodeCount;
         }
 
@@ -54,9 +54,7 @@ public record JumpRanking() implements Ranking {
         @Override
         public int[] rank(long position, byte[] key, int offset, int length, int count) {
             int first = first(position);
-            return IntStream.range(0, count)
-                    .map(rank -> nodeIndexAt(first, rank))
-                    .toArray();
+            return IntStream.range(0, count).map(rank -> numberAt(first, rank)).toArray();
         }
     }
 }

@@ -99,13 +99,13 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
             BitSet visited = new BitSet();
             int steps = 0;
             for (int step = 0; step < table.cells(); step++) {
-                steps = visited.get(table.nodeIndexAt(cell, step)) ? steps : step + 1;
-                visited.set(table.nodeIndexAt(cell, step));
+                steps = visited.get(table.numberAt(cell, step)) ? steps : step + 1;
+                visited.set(table.numberAt(cell, step));
             }
             long first = position.remainder(entries);
             Stream<Candidate> candidates = IntStream.range(0, steps)
                     .mapToObj(step -> new Candidate(
-                            activeNodes.node(table.nodeIndexAt(cell, step)), "entry " + (first + step) % entries));
+                            activeNodes.node(table.numberAt(cell, step)), "entry " + (first + step) % entries));
             return Stream.concat(candidates, unvisited(activeNodes, visited.stream(), "without an entry"));
         });
     }
@@ -122,7 +122,7 @@ record LookupTracer(String description, Function<Position, Stream<LookupTracer.C
                 "the node of its residue modulo " + runs.modulus(),
                 position -> IntStream.range(0, runs.cells())
                         .mapToObj(step -> new Candidate(
-                                runs.nodes().get(runs.nodeIndexAt(runs.cellAt(position), step)),
+                                runs.nodes().get(runs.numberAt(runs.cellAt(position), step)),
                                 step == 0 ? "residue " + position.remainder(runs.modulus()) : "next in id order")));
     }
 

@@ -7,5 +7,5 @@ package dev.clockwise.placement;
 interface NodeOrder {
 
     /** Returns the index of the node visited at a zero-based step. Step 0 is the cell's owner. */
-    int nodeIndexAt(int cell, int step);
+    int numberAt(int cell, int step);
 }

@@ -81,7 +81,7 @@ public final class RankedOwnership implements ExpectedOwnership {
     PreferenceList preferenceList(long position, byte[] key, int offset, int length, int copies) {
         int count = activeNodes.count();
         if (ranker instanceof NodeOrder order) {
-            NodeOrder indexesInIdOrder = (first, step) -> nodeIndexes[order.nodeIndexAt(first, step)];
+            NodeOrder indexesInIdOrder = (first, step) -> nodeIndexes[order.numberAt(first, step)];
             return activeNodes.preferenceList(indexesInIdOrder, ranker.first(position), count, copies);
         }
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);

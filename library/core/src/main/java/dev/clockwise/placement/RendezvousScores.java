@@ -316,7 +316,7 @@ final class RendezvousScores {
         }
 
         @Override
-        public int nodeIndexAt(int cell, int step) {
+        public int numberAt(int cell, int step) {
             return nodeAt(step);
         }
 

@@ -85,7 +85,7 @@ final class ResidueRuns implements Residues {
     }
 
     @Override
-    public int nodeIndexAt(int cell, int step) {
+    public int numberAt(int cell, int step) {
         int index = cell + step;
         return index < activeNodes.count() ? index : index - activeNodes.count();
     }

@@ -97,7 +97,7 @@ final class ResidueTable implements Residues {
      * in id order.
      */
     @Override
-    public int nodeIndexAt(int cell, int step) {
+    public int numberAt(int cell, int step) {
         if (step >= modulus) {
             return step - modulus;
         }

@@ -158,7 +158,7 @@ public final class RingArcs implements Arcs, NodeOrder {
      * nodes without points are also reached.
      */
     @Override
-    public int nodeIndexAt(int cell, int step) {
+    public int numberAt(int cell, int step) {
         return step < cellCount + loserCount ? owners[entryAt(cell, step)] : step - cellCount - loserCount;
     }
 
