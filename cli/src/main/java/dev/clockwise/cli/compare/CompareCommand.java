@@ -51,7 +51,7 @@ public final class CompareCommand extends ReportCommand {
             names = "--remove",
             paramLabel = "ID",
             description =
-                    "The node to remove (default: each node in turn, showing the mean and the maximum movement movement).")
+                    "The node to remove (default: each node in turn, showing the mean and the maximum movement).")
     private @Nullable String removed;
 
     @Option(

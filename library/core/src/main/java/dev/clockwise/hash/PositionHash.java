@@ -292,7 +292,7 @@ public final class PositionHash {
 
     /**
      * Hashes a ring point's label and passes {@code count} positions, taken from consecutive cuts of the digest, to the
-     * consumer. Hash tags are ignored.
+     * consumer. Hash tags, tag prefixes and the fixed prefix do not apply to labels.
      */
     public void positions(byte[] bytes, int offset, int length, int count, Consumer<Position> consumer) {
         if (count == 1 && space.isNarrow()) {

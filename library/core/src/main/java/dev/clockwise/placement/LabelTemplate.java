@@ -74,7 +74,7 @@ public final class LabelTemplate {
             if (optional && template.contains(OR)) {
                 throw new IllegalArgumentException(
                         "label must not contain \"" + OR + "\" together with an optional placeholder (was \"" + template
-                                + "\"), because it would read as two alternatives: change the text");
+                                + "\"), because that text separates alternative labels: remove it or the placeholder");
             }
         }
     }

@@ -168,7 +168,7 @@ final class RendezvousScores {
         return new RankOrder(input);
     }
 
-    /** Returns the preference list for an input. O(nodes + copies log nodes) if there are many zones. */
+    /** Returns the preference list for an input. */
     PreferenceList preferenceList(long input, int copies) {
         return isShortList(copies)
                 ? preferenceList(bestNode(input), input, copies)

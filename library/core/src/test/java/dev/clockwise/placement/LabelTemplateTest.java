@@ -146,7 +146,7 @@ class LabelTemplateTest {
                 .withMessageStartingWith("label must not contain \" or \" together with an optional placeholder");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.firstOf("{name}", "{id} or {unix}"))
-                .withMessageContaining("would read as two alternatives");
+                .withMessageContaining("separates alternative labels");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LabelTemplate.firstOf("{id}", "{i}{id}"))
                 .withMessageStartingWith(

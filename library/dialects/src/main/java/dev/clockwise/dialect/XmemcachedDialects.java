@@ -82,8 +82,7 @@ final class XmemcachedDialects {
                 new Dialect(
                         "xmemcached-election",
                         "xmemcached 2.4: ElectionMemcachedSessionLocator",
-                        "the server with the highest hash of its socket address, an index below its"
-                                + " weight, and the key",
+                        "the server with the highest hash(socket address, i, key), for i from 0 to weight - 1",
                         Proof.RUN,
                         List.of(
                                 hash("ELECTION_HASH"),

@@ -7,7 +7,7 @@ import dev.clockwise.Topology;
  * parameter or a rule setting.
  *
  * @param aspect the kind of property that changes
- * @param name the name of the parameter or attribute, or otherwise of the aspect
+ * @param name the parameter or attribute name; for other aspects, the aspect's display name
  * @param left a description of the value in the left topology
  * @param right a description of the value in the right topology
  * @param side the side that is changed to match the other

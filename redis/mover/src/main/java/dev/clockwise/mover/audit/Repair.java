@@ -100,7 +100,7 @@ public final class Repair {
                     .ifPresent(router -> {
                         throw new MoveException(
                                 "router " + router.router() + " serves version " + router.version()
-                                        + ", and the topology has version " + version
+                                        + ", but the specified topology is at version " + version
                                         + ": specify the topology file or store that the router uses, or wait until the router has this version");
                     });
         }

@@ -124,7 +124,7 @@ public final class StrayKeyRemoval {
     private List<Presence> check(Server server) {
         long fence = server.client.readFence();
         if (fence > revision.version()) {
-            throw new MoveException(name(server) + " is fenced at version " + fence + ", and the topology has version "
+            throw new MoveException(name(server) + " is fenced at version " + fence + ", but the specified topology is at version "
                     + revision.version() + ": use the newest topology");
         }
         List<Presence> routers = Presence.parseAll(server.client.clients());

@@ -94,8 +94,8 @@ public final class BlockingCommands {
         BlockedCall call = blockedCalls.get(client);
         if (call != null && !call.unblockRequested) {
             call.unblockRequested = true;
-            // Unblock as soon as the command is sent. The client may have disconnected completely, and an element that
-            // the command pops while it stays blocked would then be lost.
+            // Send CLIENT UNBLOCK once the blocking command is written. If the client has gone, an element that
+            // the command pops while it stays blocked would be lost.
             CompletableFuture<?> unused =
                     call.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(call)), 1));
         }
