@@ -50,8 +50,7 @@ public final class CompareCommand extends ReportCommand {
     @Option(
             names = "--remove",
             paramLabel = "ID",
-            description =
-                    "The node to remove (default: each node in turn, showing the mean and the maximum movement).")
+            description = "The node to remove (default: each node in turn, showing the mean and the maximum movement).")
     private @Nullable String removed;
 
     @Option(

@@ -221,8 +221,8 @@ public final class MoveCommand implements Callable<Integer> {
         terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
         if (!yes && !(isInteractive() && terminal.confirm("Delete them now?"))) {
             printJson(location, "declined");
-            terminal.warn(
-                    "not finished" + (isInteractive() ? "" : ": add --yes to delete them") + "; nothing was changed");
+            terminal.warn("not finished" + (isInteractive() ? "" : ": add --yes to delete the leftover keys")
+                    + "; nothing was changed");
             return ExitCodes.PROBLEM_FOUND;
         }
         return run(location, source, options, mover -> mover.move(lastMove.before(), lastMove.after()));

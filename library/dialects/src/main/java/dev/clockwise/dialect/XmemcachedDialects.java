@@ -39,9 +39,9 @@ final class XmemcachedDialects {
                                 hash("KETAMA_HASH"),
                                 Parameter.choice(
                                         "compatibility",
-                                        "the label format: socket address; IP address, as in nginx's"
-                                                + " upstream_consistent module; or host name and port, as in"
-                                                + " Whalin's client, which ignores hash",
+                                        "the label format: none uses the socket address, cwNginxUpstreamConsistent"
+                                                + " the IP address, and gwhalin the host name and port (gwhalin ignores"
+                                                + " the hash parameter)",
                                         "none",
                                         "cwNginxUpstreamConsistent",
                                         "gwhalin")),

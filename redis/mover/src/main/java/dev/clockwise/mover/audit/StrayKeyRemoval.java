@@ -124,8 +124,8 @@ public final class StrayKeyRemoval {
     private List<Presence> check(Server server) {
         long fence = server.client.readFence();
         if (fence > revision.version()) {
-            throw new MoveException(name(server) + " is fenced at version " + fence + ", but the specified topology is at version "
-                    + revision.version() + ": use the newest topology");
+            throw new MoveException(name(server) + " is fenced at version " + fence
+                    + ", but the specified topology is at version " + revision.version() + ": use the newest topology");
         }
         List<Presence> routers = Presence.parseAll(server.client.clients());
         if (routers.isEmpty() && server.isActive() && !trusted) {
