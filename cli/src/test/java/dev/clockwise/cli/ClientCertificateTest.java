@@ -82,8 +82,7 @@ class ClientCertificateTest {
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
                 assertThat(move.text())
-                        .contains(
-                                " --nodes-key " + KEY + " --reverse  # add the credentials and parameters of the URI");
+                        .contains("To undo: clockwise move -t '" + name + "'", " --nodes-key " + KEY + " --reverse\n");
                 assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
                 assertThat(talk.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }

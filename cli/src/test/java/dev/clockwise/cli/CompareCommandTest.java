@@ -338,7 +338,7 @@ class CompareCommandTest {
         assertThat(json.get("advice").get("reason").asString()).isEqualTo("one node owns every key");
         assertThat(CommandRun.of("compare", "--nodes", "a,b=0").text())
                 .contains(" –")
-                .doesNotContain("leave  of", "LEAVE", "TARGETS", "AFTER A LOSS");
+                .doesNotContain("leave  removes", "LEAVE", "TARGETS", "AFTER A LOSS");
     }
 
     @Test
@@ -359,7 +359,7 @@ class CompareCommandTest {
         CommandRun run = CommandRun.of("compare", "--nodes", nodes.toString());
         assertThat(run.text())
                 .contains(
-                        "leave  of each node in turn (a sample of nodes if marked °), showing the mean and the maximum movement\n")
+                        "leave  removes each node in turn (a sample of nodes if marked °), showing the mean and the maximum movement\n")
                 .contains("° based on a sample of the nodes");
         List<String> panel = run.lines().stream()
                 .dropWhile(line -> !line.contains("LARGEST"))
@@ -368,7 +368,7 @@ class CompareCommandTest {
                 .anyMatch(line -> line.matches("  maglev 65,537 +[0-9.]+ %° +[0-9.]+ %° +[0-9.]+ %° .*"))
                 .anyMatch(line -> line.matches("\\* ring of 160 points +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % .*"));
         assertThat(CommandRun.of("compare", "--nodes", "a,b").text())
-                .contains("leave  of each node in turn, showing the mean and the maximum movement\n");
+                .contains("leave  removes each node in turn, showing the mean and the maximum movement\n");
     }
 
     @Test

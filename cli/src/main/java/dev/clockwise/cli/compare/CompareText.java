@@ -53,11 +53,11 @@ final class CompareText {
                         + Formatting.plural(report.rows().size(), "placement") + " side by side");
         Node addedNode = scenario.addedNode();
         String zone = addedNode.zone();
-        terminal.println("join   of " + Formatting.id(addedNode) + ", weight "
+        terminal.println("join   adds " + Formatting.id(addedNode) + ", weight "
                 + addedNode.weight().toPlainString()
                 + (zone == null ? "" : ", zone " + zone));
         if (canRemoveNode()) {
-            terminal.println("leave  of " + scenario.removedNodeId().orElse(describeRemovals()));
+            terminal.println("leave  removes " + scenario.removedNodeId().orElse(describeRemovals()));
         }
     }
 

@@ -216,7 +216,7 @@ final class MoveText {
 
     /** Returns a {@code clockwise move} command line that connects like the current one, but reveals no secrets. */
     static String moveCommandLine(@Nullable TopologyLocation location, NodeTlsOptions tlsOptions, String option) {
-        return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toString()))
+        return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))
                 + tlsOptions.toArguments() + " " + option
                 + (location != null && location.isRedacted()
                         ? "  # add the credentials and parameters of the URI"

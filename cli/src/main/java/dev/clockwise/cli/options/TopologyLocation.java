@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ public final class TopologyLocation {
 
     /** Placeholder for an option that was not specified. */
     public static final TopologyLocation UNSET = new TopologyLocation("");
+
+    /** Matches a URI that has no credentials, and no query parameters other than those for TLS. */
+    private static final Pattern URI_WITHOUT_SECRETS = Pattern.compile("[^@?]*(?:[?&](?:tls|ca|identity)=[^@?&]*)*");
 
     private final String text;
 
@@ -131,9 +135,14 @@ public final class TopologyLocation {
         return revision.withTopology(Topology.of(topology.rule(), nodes).withEpoch(topology.epoch()));
     }
 
-    /** Returns whether {@link #toString()} omits credentials or query parameters. */
+    /** Returns the location for a suggested command. Unlike {@link #toString()}, this keeps a URI without secrets whole. */
+    public String toArgument() {
+        return file() != null || isRedacted() ? toString() : text;
+    }
+
+    /** Returns whether {@link #toArgument()} omits credentials or query parameters. */
     public boolean isRedacted() {
-        return file() == null && (text.contains("@") || text.contains("?"));
+        return file() == null && !URI_WITHOUT_SECRETS.matcher(text).matches();
     }
 
     /** Removes the credentials and query parameters from a URL argument. */

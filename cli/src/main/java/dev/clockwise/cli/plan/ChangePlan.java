@@ -85,7 +85,7 @@ public final class ChangePlan {
         return report.warning();
     }
 
-    /** Returns the keys that target nodes already store before they own them. */
+    /** Returns the keys that target nodes already store before they own them; empty if they were not queried. */
     public StaleValues staleValues() {
         return report.staleValues();
     }

@@ -79,11 +79,11 @@ final class PeriodicMovement {
     private Share[] shares(int groups, IntBinaryOperator groupOf) {
         long[] countsPerPeriod = countPositions(period, groups, groupOf);
         IntFunction<BigInteger> all = countBelow(before.space().size(), countsPerPeriod, groupOf);
-        IntFunction<BigInteger> withExtraValue = countBelow(measure.extraValues(), countsPerPeriod, groupOf);
+        IntFunction<BigInteger> positionsWithExtraValue = countBelow(measure.extraValues(), countsPerPeriod, groupOf);
         Share[] shares = new Share[groups];
         for (int group = 0; group < groups; group++) {
             KeyMeasure.Tally accumulator = measure.tally();
-            accumulator.add(all.apply(group), withExtraValue.apply(group));
+            accumulator.add(all.apply(group), positionsWithExtraValue.apply(group));
             shares[group] = accumulator.share();
         }
         return shares;

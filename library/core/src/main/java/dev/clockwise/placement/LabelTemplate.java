@@ -74,7 +74,7 @@ public final class LabelTemplate {
             if (optional && template.contains(OR)) {
                 throw new IllegalArgumentException(
                         "label must not contain \"" + OR + "\" together with an optional placeholder (was \"" + template
-                                + "\"), because that text separates alternative labels: remove it or the placeholder");
+                                + "\"), because \"or\" separates alternative labels: remove the word or the placeholder");
             }
         }
     }

@@ -27,7 +27,7 @@ final class GrpcDialects {
         return List.of(new Dialect(
                 "grpc-java-ring-hash",
                 "gRPC for Java 1.82: ring_hash_experimental",
-                "points proportional to weights, in signed order; keys beyond the last point belong to that point",
+                "points proportional to weights, sorted as signed numbers; keys beyond the last point belong to that point",
                 Proof.RUN,
                 List.of(
                         Parameter.number("minRingSize", "minRingSize", 1024),

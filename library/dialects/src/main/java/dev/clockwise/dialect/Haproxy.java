@@ -116,7 +116,7 @@ final class Haproxy {
         return Parameter.choice(
                 "function",
                 "the hash function of hash-type; defaults to " + defaultFunction
-                        + "; xxh32 means the function none after the xxh32 converter",
+                        + "; xxh32 stands for the xxh32 converter combined with the hash function none",
                 choices.toArray(String[]::new));
     }
 

@@ -34,7 +34,7 @@ final class Ignite {
                                 "consistentId", "the node's consistent id as a string; defaults to the id", false),
                         new Attribute(
                                 "uuid",
-                                "the node's UUID, which breaks ties between equal scores; defaults to id order",
+                                "the node's UUID, which breaks ties between equal scores; if unset, the node id does",
                                 false)),
                 values -> rule(values.number("partitions"))));
     }

@@ -44,15 +44,15 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama",
                         "libmemcached 1.1: CONSISTENT or KETAMA distribution",
-                        "100 points per server, using the key hash; if any weight exceeds 1, the"
-                                + " weighted MD5 ring with the same key hash",
+                        "100 points per server, hashed like the keys; if any weight exceeds 1, weighted MD5"
+                                + " points are used instead",
                         Proof.RUN,
                         List.of(
                                 HASH,
                                 Parameter.optional(
                                         "pointHash",
-                                        "the point hash, if it was set before the key hash; defaults to"
-                                                + " the key hash",
+                                        "the hash function for ring points, needed only if the client sets it"
+                                                + " before the key hash; defaults to the key hash",
                                         KeyHashes.LIBHASHKIT.keySet()),
                                 PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -60,7 +60,7 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama-weighted",
                         "libmemcached 1.1: KETAMA_WEIGHTED; PHP memcached: OPT_LIBKETAMA_COMPATIBLE",
-                        "160 MD5 points per server on average, weighted in single precision",
+                        "160 MD5 points per server on average, divided by weight using float arithmetic",
                         Proof.RUN,
                         List.of(md5DefaultHashParameter(), PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
@@ -79,8 +79,8 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-virtual-bucket",
                         "libmemcached 1.1: VIRTUAL_BUCKET distribution",
-                        "the hash masked with the bucket count minus 1 selects a bucket, which the map"
-                                + " assigns to a server; unless the count is a power of two, some buckets get no keys",
+                        "the bucket is hash & (bucket count - 1), and a map assigns it to a server;"
+                                + " unless the count is a power of two, some buckets get no keys",
                         Proof.RUN,
                         List.of(HASH, Parameter.text("map", "the server index of each bucket, as in 0,1,2,0"), PREFIX),
                         List.of(Attribute.SERVER, Attribute.ORDER),

@@ -26,7 +26,7 @@ final class Mcrouter {
         return List.of(
                 new Dialect(
                         "mcrouter-ch3",
-                        "mcrouter: Ch3, its default",
+                        "mcrouter: Ch3 (the default hash function)",
                         "a list index selected by the bits of MurmurHash64A; weights are ignored",
                         Proof.RUN,
                         List.of(),

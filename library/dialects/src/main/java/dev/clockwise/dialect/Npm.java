@@ -44,7 +44,7 @@ final class Npm {
                 new Dialect(
                         "npm-hashring",
                         "npm hashring 3.2",
-                        "40 digests of 4 points each per server on average, weighted in double precision",
+                        "40 digests of 4 points each per server on average, divided by weight using double arithmetic",
                         Proof.RUN,
                         List.of(
                                 Parameter.choice("algorithm", "the digest for points and keys", "md5", "sha1"),
@@ -76,7 +76,7 @@ final class Npm {
                 new Dialect(
                         "npm-ketama",
                         "npm ketama 1.0",
-                        "50 points per unit of weight, rounded, in signed order; not compatible with"
+                        "50 points per unit of weight, rounded, sorted as signed numbers; not compatible with"
                                 + " ketama despite its name",
                         Proof.RUN,
                         List.of(Parameter.choice("hashFn", "the digest for points and keys", "sha1", "md5")),

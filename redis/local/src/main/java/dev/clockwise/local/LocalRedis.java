@@ -38,7 +38,7 @@ public final class LocalRedis implements AutoCloseable {
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
     /**
-     * Disables commands that would let any local user run code as the server's user. Redis 7 restricts them by default.
+     * Disables commands that would let any local user run code as the server's user. Redis 7 prevents this by default.
      */
     static final List<String> REDIS_6_RESTRICTIONS =
             List.of("--user default on nopass ~* &* +@all -acl -module -debug -config +config|get".split(" ", -1));

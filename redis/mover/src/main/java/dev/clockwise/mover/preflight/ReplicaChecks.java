@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Derives the preflight findings for a move whose keys are replicated before or after it, without contacting any
+ * Derives the preflight findings for a move whose old or new topology is replicated, without contacting any
  * server. Single-use.
  */
 final class ReplicaChecks {
@@ -63,8 +63,8 @@ final class ReplicaChecks {
         return checks.findings;
     }
 
-    /** Marks a big key as copied whole if it exceeds the replicated size limit. A resync never copies in chunks. */
-    static BigKey asCopied(BigKey big) {
+    /** Flags a key that exceeds the replication size limit, so that the preflight reports it as copied in one piece. */
+    static BigKey flagIfOversized(BigKey big) {
         return new BigKey(big.key(), big.type(), big.elements(), big.bytes(), big.bytes() > MAX_KEY_BYTES);
     }
 
@@ -117,7 +117,7 @@ final class ReplicaChecks {
                     WARNING,
                     "version",
                     server + " is " + server.productAndVersion() + ", and " + first + " is " + first.productAndVersion()
-                            + ", so collections may be copied by elements, which is slower: use only features that both"
+                            + ", so collections may be copied element by element, which is slower: use only features that both"
                             + " have, until all nodes run one version");
         }
     }
@@ -146,7 +146,7 @@ final class ReplicaChecks {
             add(
                     RISK,
                     "large-keys",
-                    "each write copies the whole key, and routers refuse to grow one above"
+                    "each write copies the whole key, and routers reject writes that grow a key beyond"
                             + " replication.largestKey (1 MiB unless set): split "
                             + Formatting.list(large, 2 * MAX_LISTED));
         }
@@ -162,7 +162,8 @@ final class ReplicaChecks {
                     WARNING,
                     "eviction",
                     "node " + Formatting.list(evicting, MAX_LISTED)
-                            + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction, or for a cache set replication.lostKeys: miss at the routers");
+                            + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction"
+                            + " or, for a cache, set \"replication.lostKeys: miss\" in the router configuration");
         }
     }
 
@@ -203,7 +204,8 @@ final class ReplicaChecks {
                     WARNING,
                     "unchecked",
                     "router " + unknown
-                            + " does not report whether it can replicate: if it cannot, the move ends before a key is copied");
+                            + " does not report whether it can replicate: if it cannot, the move is aborted before"
+                            + " any key is copied");
         }
     }
 

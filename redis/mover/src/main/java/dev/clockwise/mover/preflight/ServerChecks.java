@@ -64,7 +64,7 @@ final class ServerChecks {
             findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(checkWholeKeys(sources.stream()
                     .flatMap(source -> source.keys().bigKeysToCopy().stream())
-                    .map(big -> moving.isReplicated() ? ReplicaChecks.asCopied(big) : big)
+                    .map(big -> moving.isReplicated() ? ReplicaChecks.flagIfOversized(big) : big)
                     .toList()));
             if (moving.isReplicated()) {
                 findings.addAll(ReplicaChecks.checkServers(moving, all, targets));

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A router's connections to one server on which a write has an unknown outcome and may still arrive. While such a
+ * Tracks, for one server, the connections with an unanswered write that may still reach it. While such a
  * connection exists, the router's other connections send nothing to that server, which also keeps this set from growing
  * without bound. Shared by all event loops. Thread-safe.
  *

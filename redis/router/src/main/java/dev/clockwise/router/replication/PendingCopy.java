@@ -23,7 +23,7 @@ final class PendingCopy {
     /** Completes when the primary has recorded the topology version. Fails if the command may have run before that. */
     final CompletableFuture<?> versionRecorded;
 
-    /** When the callback is failed with a timeout. */
+    /** The deadline after which the callback receives a timeout error. */
     final long deadlineNanos;
 
     /** The membership under which the key is copied. The key's primary has not changed since the command ran. */
@@ -51,7 +51,7 @@ final class PendingCopy {
 
     String lastError = "the key's replicas did not reply";
 
-    /** The next copy of the same key in one batch. */
+    /** The next pending copy request for this key in the same batch. */
     @Nullable
     PendingCopy next;
 
