@@ -135,7 +135,7 @@ class ReadmeTest {
                 MaglevRule.NATIVE,
                 "`maglev`",
                 SlotsRule.NATIVE.withCapacity(BigDecimal.ONE),
-                "slots with a capacity",
+                "`slots` when `capacity` is set",
                 ModuloRule.NATIVE,
                 "`modulo`");
         String line = text().replace('\n', ' ');
