@@ -67,7 +67,7 @@ public final class AtomicOutputFile implements AutoCloseable {
     }
 
     /** Returns whether the target is a special file, such as a pipe or the terminal. */
-    public boolean isDevice() {
+    public boolean isSpecialFile() {
         return tempFile.equals(resolvedTarget);
     }
 
@@ -100,7 +100,7 @@ public final class AtomicOutputFile implements AutoCloseable {
         }
     }
 
-    /** Closes the writer, discarding the content unless {@link #commit} was called. */
+    /** Closes the writer. Uncommitted content is discarded, unless the target is a special file. */
     @Override
     public void close() {
         try {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Reads fields from an admin API response. Throws {@code DocumentException} if a field is missing or has the wrong
- * type.
+ * type, and {@code NumberFormatException} if a number is malformed.
  */
 public final class JsonFields {
 

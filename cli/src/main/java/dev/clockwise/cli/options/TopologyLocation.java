@@ -135,7 +135,9 @@ public final class TopologyLocation {
         return revision.withTopology(Topology.of(topology.rule(), nodes).withEpoch(topology.epoch()));
     }
 
-    /** Returns the location for a suggested command. Unlike {@link #toString()}, this keeps a URI without secrets whole. */
+    /**
+     * Returns the location for a suggested command. Unlike {@link #toString()}, this keeps a URI without secrets whole.
+     */
     public String toArgument() {
         return file() != null || isRedacted() ? toString() : text;
     }

@@ -44,7 +44,7 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
             Placement before,
             Placement after) {
         TsvEscaping escaping = TsvEscaping.of(
-                source.raw(), movedKeysFile != null && movedKeysFile.isDevice() && terminal.stdoutIsTty());
+                source.raw(), movedKeysFile != null && movedKeysFile.isSpecialFile() && terminal.stdoutIsTty());
         Counter counter = new Counter(before, after, movedKeysFile, escaping);
         KeyReader.count(source, terminal, movedKeysFile == null ? KeyReader.defaultThreads() : 1, counter);
         return counter.counts();

@@ -38,7 +38,8 @@ public record JumpRanking() implements Ranking {
     }
 
     /**
-     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, this class expects the owner's index in the {@code cell} argument.
+     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, this class expects the
+     * owner's index in the {@code cell} argument.
      */
     private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
         @Override

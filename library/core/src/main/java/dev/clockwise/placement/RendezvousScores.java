@@ -206,8 +206,8 @@ final class RendezvousScores {
     }
 
     /**
-     * Selects the node indexes of a preference list that starts with {@code owner}. As in {@link ActiveNodes#writePreferenceList},
-     * each round takes one node from every zone that has any left. O(size × nodes).
+     * Selects the node indexes of a preference list that starts with {@code owner}. As in {@link
+     * ActiveNodes#writePreferenceList}, each round takes one node from every zone that has any left. O(size × nodes).
      *
      * @param size at most the node count and at most {@value Topology#MAX_REPLICAS}
      * @return a thread-local array, valid until the thread's next call

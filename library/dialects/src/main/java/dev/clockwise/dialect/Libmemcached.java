@@ -60,7 +60,7 @@ final class Libmemcached {
                 new Dialect(
                         "libmemcached-ketama-weighted",
                         "libmemcached 1.1: KETAMA_WEIGHTED; PHP memcached: OPT_LIBKETAMA_COMPATIBLE",
-                        "160 MD5 points per server on average, divided by weight using float arithmetic",
+                        "160 MD5 points per server on average, proportional to weight in float arithmetic",
                         Proof.RUN,
                         List.of(md5DefaultHashParameter(), PREFIX),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),

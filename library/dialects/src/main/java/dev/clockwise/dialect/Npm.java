@@ -44,7 +44,7 @@ final class Npm {
                 new Dialect(
                         "npm-hashring",
                         "npm hashring 3.2",
-                        "40 digests of 4 points each per server on average, divided by weight using double arithmetic",
+                        "40 digests of 4 points each per server on average, proportional to weight in double arithmetic",
                         Proof.RUN,
                         List.of(
                                 Parameter.choice("algorithm", "the digest for points and keys", "md5", "sha1"),

@@ -48,7 +48,7 @@ final class Php {
                 new Dialect(
                         "predis",
                         "Predis 1.1: its distributors",
-                        "HashRing: 128 CRC-32 points per node on average, divided by weight using double arithmetic,"
+                        "HashRing: 128 CRC-32 points per node on average, proportional to weight in double arithmetic,"
                                 + " and a key belongs to the preceding point; KetamaRing: 160 MD5 points per node"
                                 + " on average, and a key belongs to the next point",
                         Proof.RUN,

@@ -67,7 +67,7 @@ final class Python {
                         "uhashring",
                         "uhashring 2.1: HashRing",
                         "160 points per unit of weight, using full MD5 digests; with ketama, 160 MD5"
-                                + " points per node on average, divided by weight using integer arithmetic; a key exactly on a"
+                                + " points per node on average, proportional to weight in integer arithmetic; a key exactly on a"
                                 + " point belongs to the next point",
                         Proof.RUN,
                         List.of(Parameter.choice("hashFn", "hash_fn", "default", "ketama")),

@@ -29,7 +29,7 @@ final class Ruby {
                 new Dialect(
                         "dalli",
                         "Dalli 3.0: its Ring",
-                        "160 SHA-1 points per server on average, divided by weight using double arithmetic; a key"
+                        "160 SHA-1 points per server on average, proportional to weight in double arithmetic; a key"
                                 + " belongs to the point preceding its CRC-32",
                         Proof.RUN,
                         List.of(),

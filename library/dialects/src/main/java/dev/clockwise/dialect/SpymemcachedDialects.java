@@ -25,7 +25,7 @@ final class SpymemcachedDialects {
                         "spymemcached-ketama",
                         "spymemcached 2.12: KetamaNodeLocator",
                         "160 points per server, using MD5 or the key hash; with weights, 160 MD5 points"
-                                + " on average, divided by weight using float arithmetic",
+                                + " on average, proportional to weight in float arithmetic",
                         Proof.RUN,
                         List.of(
                                 KeyHashes.parameter(

@@ -29,7 +29,7 @@ final class Twemproxy {
                 new Dialect(
                         "twemproxy-ketama",
                         "twemproxy 0.5: distribution: ketama",
-                        "160 MD5 points per server on average, divided by weight using float arithmetic",
+                        "160 MD5 points per server on average, proportional to weight in float arithmetic",
                         Proof.RUN,
                         PARAMETERS,
                         List.of(Attribute.SERVER, NAME, Attribute.TIE_ORDER),

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.move.LeftoverRemover.Trust;
+import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.topology.document.Revision;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ final class Cleanup {
     private Cleanup() {}
 
     /** Aborts any move in progress, and deletes the leftovers of the last move. */
-    static Optional<String> abortAndCleanUp(MoveJob job, Revision initial, Trust trust) {
+    static Optional<String> abortAndCleanUp(MoveJob job, Revision initial, DeletionScope scope) {
         Revision current = initial;
         for (int tries = 1; current.next().isPresent(); tries++) {
             try {
@@ -29,7 +29,7 @@ final class Cleanup {
             }
         }
         Revision stable = current;
-        return tryRemoval(job, () -> LeftoverRemover.finishPreviousCleanup(job, stable, trust));
+        return tryRemoval(job, () -> LeftoverRemover.finishPreviousCleanup(job, stable, scope));
     }
 
     /** Aborts a move and deletes its copies. {@code last} is the last revision in which the move was in progress. */

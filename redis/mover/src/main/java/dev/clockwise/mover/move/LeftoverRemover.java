@@ -40,18 +40,18 @@ final class LeftoverRemover {
     /**
      * The servers on which the operator allows deletes.
      *
-     * @param named topologies whose servers are known to belong to the fleet
+     * @param knownTopologies topologies whose servers are known to belong to the fleet
      * @param forced whether to delete on any server, and without checking that the new owners still have the keys
      */
-    record Trust(List<Topology> named, boolean forced) {
-        static Trust of(Topology... named) {
-            return new Trust(List.of(named), false);
+    record DeletionScope(List<Topology> knownTopologies, boolean forced) {
+        static DeletionScope of(Topology... knownTopologies) {
+            return new DeletionScope(List.of(knownTopologies), false);
         }
 
         private boolean covers(AsyncNodeClient client) {
             String server = MovingKeys.server(client.node());
             return forced
-                    || named.stream()
+                    || knownTopologies.stream()
                             .flatMap(topology -> topology.nodes().stream())
                             .anyMatch(node -> MovingKeys.server(node).equals(server));
         }
@@ -75,7 +75,8 @@ final class LeftoverRemover {
      * for the targets to persist their data.
      */
     static void removeOriginals(MoveJob job, Revision holdRevision, KnownKeys known) {
-        new LeftoverRemover(job, holdRevision, true).remove(known, fence -> true, Trust.of(holdRevision.topology()));
+        new LeftoverRemover(job, holdRevision, true)
+                .remove(known, fence -> true, DeletionScope.of(holdRevision.topology()));
     }
 
     /**
@@ -90,11 +91,11 @@ final class LeftoverRemover {
                 .remove(
                         KnownKeys.NONE,
                         copiedTo,
-                        Trust.of(lastMoveRevision.next().orElseThrow()));
+                        DeletionScope.of(lastMoveRevision.next().orElseThrow()));
     }
 
     /** Finishes the removal after the last move, if the topology has not changed since. */
-    static void finishPreviousCleanup(MoveJob job, Revision stable, Trust trust) {
+    static void finishPreviousCleanup(MoveJob job, Revision stable, DeletionScope scope) {
         Optional<Revision> earlier = Optional.of(stable);
         while (earlier.filter(revision -> isStableAt(revision, stable.topology()))
                 .isPresent()) {
@@ -106,14 +107,14 @@ final class LeftoverRemover {
                         || (LastMove.equalIgnoringEpoch(lastMoveRevision.topology(), stable.topology())
                                 && lastMoveRevision.storedReplicas() == stable.storedReplicas()))
                 .map(lastMoveRevision -> new LeftoverRemover(job, lastMoveRevision, stable.completes(lastMoveRevision)))
-                .ifPresent(remover -> remover.remove(KnownKeys.NONE, remover.versionsOfMove(), trust));
+                .ifPresent(remover -> remover.remove(KnownKeys.NONE, remover.fenceSetByMove(), scope));
     }
 
     static boolean isStableAt(Revision revision, Topology topology) {
         return revision.state() == Revision.State.PLAIN && LastMove.equalIgnoringEpoch(revision.topology(), topology);
     }
 
-    private LongPredicate versionsOfMove() {
+    private LongPredicate fenceSetByMove() {
         long version = lastMoveRevision.version();
         while (publisher
                 .historyEntry(version - 1)
@@ -125,7 +126,7 @@ final class LeftoverRemover {
         return fence -> fence >= first && fence <= lastMoveRevision.version();
     }
 
-    private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {
+    private void remove(KnownKeys known, LongPredicate fenceNeedsCleanup, DeletionScope scope) {
         if (!leaving.isReplicated()) {
             StrayKeyRemoval.requireNoClientReplicas(current);
         }
@@ -136,7 +137,7 @@ final class LeftoverRemover {
                 throw new MoveException(publisher.describeChange(stable));
             }
             try (MoveConnections servers = new MoveConnections(job, stable, participants.excludingOutOfSync(stable))) {
-                new Attempt(servers, stable, trust, tries == MAX_ATTEMPTS).run(known, unfinished);
+                new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, fenceNeedsCleanup);
                 return;
             } catch (MoveException e) {
                 // Routers publish a version for each step of a failover or rejoin. An attempt that such a version
@@ -157,32 +158,32 @@ final class LeftoverRemover {
     private final class Attempt {
         private final MoveConnections servers;
         private final Revision stable;
-        private final Trust trust;
+        private final DeletionScope scope;
         private final boolean lastTry;
         private final Map<AsyncNodeClient, MoveException> unreachable;
 
         private final List<String> skipReasons = new ArrayList<>();
 
-        Attempt(MoveConnections servers, Revision stable, Trust trust, boolean lastTry) {
+        Attempt(MoveConnections servers, Revision stable, DeletionScope scope, boolean lastTry) {
             this.servers = servers;
             this.stable = stable;
-            this.trust = trust;
+            this.scope = scope;
             this.lastTry = lastTry;
             this.unreachable = servers.findUnreachable();
         }
 
-        void run(KnownKeys known, LongPredicate unfinished) {
+        void run(KnownKeys known, LongPredicate fenceNeedsCleanup) {
             List<AsyncNodeClient> sources = servers.sources().stream()
-                    .filter(client -> isReachable(client) && needsCleanup(client, unfinished))
+                    .filter(client -> isReachable(client) && needsCleanup(client, fenceNeedsCleanup))
                     .toList();
-            boolean ownersHaveOnlyCopy = afterCutover && leaving.copiesAfter() == 1;
+            boolean ownersHoldSoleCopy = afterCutover && leaving.copiesAfter() == 1;
             // Check for data loss first, so that an operator sees it before using --force for another reason.
-            if (ownersHaveOnlyCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
+            if (ownersHoldSoleCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
                 requireOwnersIntact();
             }
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
-                if (ownersHaveOnlyCopy && known.equals(KnownKeys.NONE)) {
+                if (ownersHoldSoleCopy && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());
                 }
@@ -208,18 +209,18 @@ final class LeftoverRemover {
          */
         private boolean isReachable(AsyncNodeClient source) {
             MoveException failure = unreachable.get(source);
-            if (failure != null && trust.covers(source)) {
+            if (failure != null && scope.covers(source)) {
                 skip(failure);
             }
             return failure == null;
         }
 
-        private boolean needsCleanup(AsyncNodeClient source, LongPredicate unfinished) {
+        private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
             long fence = waiter.await(source.readFence());
-            if (!unfinished.test(fence)) {
+            if (!fenceNeedsCleanup.test(fence)) {
                 return false;
             }
-            if (!trust.covers(source)) { // another fleet can have the same fence
+            if (!scope.covers(source)) { // another fleet can have the same fence
                 skipReasons.add(NodeClientFactory.hostAndPort(source.node())
                         + " is not in the fleet and may have another use now" + FORCE_HINT);
                 return false;
@@ -227,7 +228,7 @@ final class LeftoverRemover {
             // An unreachable owner could be this server under another address. A fence from the move proves that the
             // move has already checked for such aliases.
             Optional<MoveException> failure =
-                    firstUnreachableOwner().filter(unused -> !versionsOfMove().test(fence));
+                    firstUnreachableOwner().filter(unused -> !fenceSetByMove().test(fence));
             failure.ifPresent(this::skip);
             return failure.isEmpty();
         }
@@ -256,7 +257,7 @@ final class LeftoverRemover {
                 throw failure;
             });
             for (AsyncNodeClient owner : servers.targets()) {
-                if (!trust.forced() && !waiter.await(owner.hasFenceSinceRestart(lastMoveRevision.version()))) {
+                if (!scope.forced() && !waiter.await(owner.hasFenceSinceRestart(lastMoveRevision.version()))) {
                     job.stats().keepOriginals();
                     throw new MoveException("node " + owner.node().quotedId()
                             + " seems to have been restarted, flushed or failed over" + FORCE_HINT);
@@ -268,7 +269,8 @@ final class LeftoverRemover {
             job.stats().beginStep(Step.REMOVE);
             List<AsyncNodeClient> owners = afterCutover ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
-            publisher.read(); // from now on, other topology changes can detect this mover by its connections
+            // Reread the topology after connecting. Any later change can detect this mover by its connections.
+            publisher.read();
             AtomicLong deleted = new AtomicLong();
             waiter.setPeriodicTask(() -> {
                 job.stats().addRemoved(deleted.getAndSet(0));

@@ -3,7 +3,7 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
-import dev.clockwise.mover.move.LeftoverRemover.Trust;
+import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -84,7 +84,8 @@ public final class Mover implements AutoCloseable {
             MovingKeys moving = owners.withCopies(current.storedReplicas(), after.replicas());
             if (LastMove.equalIgnoringEpoch(current.topology(), after)
                     && current.storedReplicas() == after.replicas()) {
-                return outcome(job, Status.MOVED, Cleanup.abortAndCleanUp(job, current, Trust.of(before, after)));
+                return outcome(
+                        job, Status.MOVED, Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after)));
             }
             if (!LastMove.equalIgnoringEpoch(current.topology(), before)) {
                 return outcome(
@@ -95,7 +96,7 @@ public final class Mover implements AutoCloseable {
             if (current.next()
                     .filter(next -> LastMove.equalIgnoringEpoch(next, after))
                     .isEmpty()) {
-                Cleanup.abortAndCleanUp(job, current, Trust.of(before, after))
+                Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after))
                         .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
             }
             MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
@@ -151,7 +152,8 @@ public final class Mover implements AutoCloseable {
                                 + ", so the new owners serve and nothing was cancelled: to go back, use --reverse");
             }
             List<Topology> named = List.of(current.topology(), current.next().orElse(current.topology()));
-            return outcome(job, Status.CANCELLED, Cleanup.abortAndCleanUp(job, current, new Trust(named, forced)));
+            return outcome(
+                    job, Status.CANCELLED, Cleanup.abortAndCleanUp(job, current, new DeletionScope(named, forced)));
         });
     }
 

@@ -63,7 +63,10 @@ final class ReplicaChecks {
         return checks.findings;
     }
 
-    /** Flags a key that exceeds the replication size limit, so that the preflight reports it as copied in one piece. */
+    /**
+     * Flags a key that exceeds the replication size limit, so that the preflight reports it as copied in one piece. A
+     * resync never copies in chunks.
+     */
     static BigKey flagIfOversized(BigKey big) {
         return new BigKey(big.key(), big.type(), big.elements(), big.bytes(), big.bytes() > MAX_KEY_BYTES);
     }

@@ -15,7 +15,8 @@ import java.util.Map;
  * Determines which keys move between two topologies, and between which servers. Routers and the mover share this class
  * so that they agree.
  *
- * <p>A key moves if its server address changes, regardless of node ids. A replicated key moves if its servers or their order change. Immutable and thread-safe.
+ * <p>A key moves if its server address changes, regardless of node ids. A replicated key moves if its servers or their
+ * order change. Immutable and thread-safe.
  */
 public final class MovingKeys {
 
@@ -148,7 +149,7 @@ public final class MovingKeys {
         return serversAfter.getOrDefault(to(key).id(), "");
     }
 
-    /** Returns whether the key's server changes or, for a replicated key, its ordered list of servers. */
+    /** Returns whether the key's server changes. For a replicated key, compares the ordered lists of servers. */
     public boolean moves(byte[] key) {
         return moves(key, key.length);
     }

@@ -12,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 public interface TableWatcher {
 
     /**
-     * Prepares for an upcoming table. The router waits up to one second for the returned future before it uses the table. A table that pauses commands takes effect before this method is called. During a move, this method is called only for the
-     * first table, so implementations must also prepare for {@link RoutingTable#afterMove}.
+     * Prepares for an upcoming table. The router waits up to one second for the returned future before it uses the
+     * table. As an exception, a table that pauses commands takes effect before this method is called. During a move,
+     * this method is called only for the first table, so implementations must also prepare for {@link
+     * RoutingTable#afterMove}.
      */
     default CompletableFuture<Void> prepare(RoutingTable next) {
         return CompletableFuture.completedFuture(null);

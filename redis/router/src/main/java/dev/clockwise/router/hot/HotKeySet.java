@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable hash set of the near cache's keys, with allocation-free lookup. */
+/** An immutable hash set of the near cache's keys. Looking up a buffer range does not allocate. */
 public final class HotKeySet {
 
     static final HotKeySet EMPTY = new HotKeySet(List.of(), 0);
@@ -56,7 +56,7 @@ public final class HotKeySet {
         return (int) (((suffix + length) * 0x9E3779B97F4A7C15L) >>> 40) % SLOTS;
     }
 
-    /** Returns the entry for the key in a buffer range, or null if the key is not hot. */
+    /** Returns the entry for the key in a buffer range, or null if the key is not in this set. */
     public @Nullable HotKey find(ByteBuf bytes, int start, int length) {
         for (int slot = slot(bytes, start, length); ; slot = (slot + 1) % SLOTS) {
             HotKey key = slots[slot];
@@ -75,7 +75,7 @@ public final class HotKeySet {
         return true;
     }
 
-    /** Returns the entry for a key, or null if the key is not hot. */
+    /** Returns the entry for a key, or null if the key is not in this set. */
     public @Nullable HotKey find(byte[] name) {
         return find(Unpooled.wrappedBuffer(name), 0, name.length);
     }

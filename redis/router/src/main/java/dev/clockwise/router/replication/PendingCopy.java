@@ -15,8 +15,8 @@ final class PendingCopy {
     final byte[] key;
 
     /**
-     * Selects the connection that carried the command. The key is read on the same one, so that the read cannot
-     * overtake the command.
+     * The command's RESP version, which identifies the connection that it was sent on. The key is read on the same one,
+     * so that the read cannot overtake the command.
      */
     final RedisProtocol protocol;
 
@@ -37,7 +37,7 @@ final class PendingCopy {
      */
     Replicator.@Nullable Callback callback;
 
-    /** The highest version that a server has reported. Attempts under a lower version would be rejected. */
+    /** The highest topology version that a server has reported. Attempts under a lower version would be rejected. */
     long requiredVersion;
 
     /**

@@ -33,7 +33,8 @@ final class ReadyEndpoint implements AdminEndpoint {
         }
 
         /**
-         * Returns whether this router is draining or has an outdated topology. In both cases, other routers may still be able to serve the fleet.
+         * Returns whether this router is draining or has an outdated topology. In both cases, other routers may still
+         * be able to serve the fleet.
          */
         boolean hasLocalFault() {
             return cluster.listener().isDraining() || hasOutdatedTopology();

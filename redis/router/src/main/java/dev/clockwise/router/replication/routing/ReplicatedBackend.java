@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * The backend for standalone servers with replication by the router. Every method that can send a write also replicates
- * its keys. A failed read is retried on another replica. Not thread-safe.
+ * The backend for standalone servers with replication by the router. After each write, the affected keys are copied to
+ * their replicas. A failed read is retried on another replica. Not thread-safe.
  */
 public final class ReplicatedBackend extends StandaloneBackend {
 
