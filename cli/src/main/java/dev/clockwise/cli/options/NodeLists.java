@@ -48,7 +48,7 @@ public final class NodeLists {
         List<String> items = split(option, list);
         if (list.endsWith(",")) {
             throw new CliException(option + " ends with a comma (was " + Formatting.quoted(list)
-                    + "): remove the comma; if the shell split the list at a space, quote the whole list");
+                    + "): remove the comma; if the shell split the list at a space, quote the list");
         }
         Optional<String> typo = findLikelyTypo(option, items, c -> false);
         if (typo.isPresent() && items.size() == 1) {
