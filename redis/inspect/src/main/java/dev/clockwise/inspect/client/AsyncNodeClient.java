@@ -24,17 +24,24 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncNodeClient implements NodeClient {
     private final NodeClientFactory factory;
     private final Node node;
+    private final boolean clusterMember;
     private final Supplier<NodeConnection> connector;
     private @Nullable NodeConnection connection;
 
     AsyncNodeClient(NodeClientFactory factory, Node node, Supplier<NodeConnection> connector) {
         this.factory = factory;
         this.node = node;
+        this.clusterMember = factory.isClusterMember(node);
         this.connector = connector;
     }
 
     public Node node() {
         return node;
+    }
+
+    /** Returns whether the server is a member of a Redis Cluster, where all keys of a command must share a slot. */
+    public boolean isClusterMember() {
+        return clusterMember;
     }
 
     /**
@@ -85,7 +92,8 @@ public final class AsyncNodeClient implements NodeClient {
     @Override
     public MoveException toException(String command, String errorReply) {
         String message = failureMessage(command, errorReply);
-        return errorReply.matches("(BUSY|LOADING) .*") || errorReply.contains("READONLY ")
+        return errorReply.matches("(BUSY|LOADING|MOVED |ASK |TRYAGAIN |CLUSTERDOWN |UNBLOCKED ).*")
+                        || errorReply.contains("READONLY ")
                 ? MoveException.retryable(message)
                 : new MoveException(message);
     }

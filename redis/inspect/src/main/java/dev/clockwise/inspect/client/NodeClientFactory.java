@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
@@ -23,6 +24,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,6 +45,9 @@ public final class NodeClientFactory implements AutoCloseable {
     private final BiFunction<Node, RedisProtocol, NodeConnection> connector;
     private final Runnable afterClose;
     private final List<NodeConnection> connections = new ArrayList<>();
+
+    /** The {@linkplain MovingKeys#server addresses} of the servers that are members of a Redis Cluster. */
+    private volatile Set<String> clusterMembers = Set.of();
 
     private boolean closed;
 
@@ -137,6 +142,10 @@ public final class NodeClientFactory implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return node.id();
         }
+    }
+
+    boolean isClusterMember(Node node) {
+        return !clusterMembers.isEmpty() && clusterMembers.contains(MovingKeys.server(node));
     }
 
     /** Returns the event loop that all connections use. */

@@ -4,12 +4,16 @@ import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static dev.clockwise.wire.reply.RespConversions.listOf;
 import static dev.clockwise.wire.reply.RespConversions.numberOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A server connection that stops sending once the copy is {@linkplain AbortSignal aborted}. */
@@ -27,6 +31,20 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
         return errorReply.startsWith("OOM")
                 ? new MoveException(this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight")
                 : client.toException(commandName, errorReply);
+    }
+
+    /** Splits an MSET or UNLINK into one command per key if the server is a cluster member. Returns any other command as it is. */
+    List<byte[][]> splitForCluster(byte[][] arguments) {
+        String name = client.isClusterMember() ? new String(arguments[0], UTF_8) : "";
+        if (!name.equals("MSET") && !name.equals("UNLINK")) {
+            return List.<byte[][]>of(arguments);
+        }
+        int step = name.equals("MSET") ? 2 : 1;
+        List<byte[][]> commands = new ArrayList<>();
+        for (int i = 1; i < arguments.length; i += step) {
+            commands.add(command(arguments[0], Arrays.asList(arguments).subList(i, i + step)));
+        }
+        return commands;
     }
 
     /**

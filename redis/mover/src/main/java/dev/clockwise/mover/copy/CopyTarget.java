@@ -89,8 +89,10 @@ final class CopyTarget {
      * throw.
      */
     CompletableFuture<Void> write(List<byte[][]> commands, long bytes, Consumer<Key> onDumpRejected) {
+        List<byte[][]> split = new ArrayList<>();
+        commands.forEach(arguments -> split.addAll(server.splitForCluster(arguments)));
         CompletableFuture<Void> written = concurrently(
-                commands, arguments -> run(isRedis6 ? withoutStreamCounters(arguments) : arguments, onDumpRejected));
+                split, arguments -> run(isRedis6 ? withoutStreamCounters(arguments) : arguments, onDumpRejected));
         bytesSinceCheck += bytes;
         if (bytesSinceCheck < EVICTION_CHECK_INTERVAL_BYTES) {
             return written;

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.wire.reply.RespConversions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -94,10 +95,12 @@ public final class KeyDeleter {
         }
         return batch.isEmpty()
                 ? completedFuture(0)
-                : server.execute("UNLINK", batch).thenApply(count -> {
-                    removed += numberOf(count);
-                    progress.accept(numberOf(count));
-                    return batch.size();
-                });
+                : AsyncLoops.concurrently(
+                                server.splitForCluster(RespConversions.command("UNLINK", batch)),
+                                unlink -> server.execute(unlink).thenAccept(count -> {
+                                    removed += numberOf(count);
+                                    progress.accept(numberOf(count));
+                                }))
+                        .thenApply(deleted -> batch.size());
     }
 }

@@ -165,7 +165,8 @@ record KeySnapshot(
     }
 
     private static CompletableFuture<List<KeySnapshot>> read(
-            CopyConnection server, List<Key> keys, int budgetMicros, int mode, int maxBytes) {
+            CopyConnection server, List<Key> requested, int budgetMicros, int mode, int maxBytes) {
+        List<Key> keys = server.client().isClusterMember() ? first(requested, 1) : requested;
         return server.execute(
                         "EVAL", SCRIPT, keys.size(), keys, budgetMicros, mode, BigKey.THRESHOLD_ELEMENTS, maxBytes)
                 .thenApply(reply -> {
